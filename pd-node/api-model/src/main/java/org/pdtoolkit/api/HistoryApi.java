@@ -2,11 +2,193 @@ package org.pdtoolkit.api;
 
 import static org.pdtoolkit.api.Route.V1;
 
+import java.util.List;
+import java.util.Map;
+
 /** The events and the load that each member of pd-node has recorded. */
 public final class HistoryApi {
-    public static final Route<Object> EVENTS = Route.of("GET", V1 + "history/events");
-    public static final Route<Object> HEAT = Route.of("GET", V1 + "history/heat");
-    public static final Route<Object> HOT_REGIONS = Route.of("GET", V1 + "hotspot/regions/history");
+    public static final Route<EventPage> EVENTS =
+            Route.of("GET", V1 + "history/events").returning(EventPage.class);
+    public static final Route<Heat> HEAT =
+            Route.of("GET", V1 + "history/heat").returning(Heat.class);
+    public static final Route<HotHistory> HOT_REGIONS =
+            Route.of("GET", V1 + "hotspot/regions/history")
+                    .returning(HotHistory.class)
+                    .taking(HotQuery.class);
 
     private HistoryApi() {}
+
+    /**
+     * The times for which a member's history is complete: inside a period and outside every gap.
+     * All times of this API are inclusive Unix milliseconds.
+     */
+    public interface Covered {
+        /** Returns the time by the member's clock. */
+        long now();
+
+        List<Period> periods();
+
+        List<Gap> gaps();
+    }
+
+    /** A period in which the member recorded as the PD leader. */
+    public record Period(long since, long until) {}
+
+    /**
+     * A period in which records were lost.
+     *
+     * @param records their number, or 0 if it is unknown
+     */
+    public record Gap(long since, long until, String stream, String cause, long records) {}
+
+    /**
+     * A page of a member's events.
+     *
+     * @param next the parameter {@code after} of the next page; empty on the last page
+     */
+    public record EventPage(
+            String member,
+            long now,
+            List<Event> events,
+            String next,
+            List<Period> periods,
+            List<Gap> gaps)
+            implements Covered {}
+
+    /**
+     * A recorded event.
+     *
+     * @param member the member that recorded it; in release 0.7.0, always the one that responds
+     * @param count 0 for a single event; for a summary, the number of events that it replaces
+     * @param fields depend on the kind; see {@link EventDetails}
+     */
+    public record Event(
+            long time,
+            @Added String member,
+            String kind,
+            String text,
+            long count,
+            @Unsigned List<Long> regionIds,
+            @Unsigned List<Long> storeIds,
+            List<EventRange> ranges,
+            Map<String, String> fields) {}
+
+    /** The keys of a region, in upper-case hex. */
+    public record EventRange(@Unsigned long regionId, String startKey, String endKey) {}
+
+    /** The fields of an event that pdctl interprets. Each kind of event has only some of them. */
+    public record EventDetails(
+            @Omitted String status,
+            @Omitted String kinds,
+            @Omitted String reason,
+            @Omitted String durationMs,
+            @Omitted String change,
+            @Omitted String datacentre) {}
+
+    /**
+     * The load by key range that a member has sampled.
+     *
+     * @param keys the start keys of all ranges, ascending and in hex
+     */
+    public record Heat(
+            String member,
+            long now,
+            List<String> keys,
+            List<Sample> samples,
+            List<Period> periods,
+            List<Gap> gaps)
+            implements Covered {}
+
+    /**
+     * The load in one period.
+     *
+     * @param ranges each has the index of its start key, the number of regions, the write rate, the
+     *     read rate, and 1 if it is complete
+     */
+    public record Sample(long since, long until, List<List<Long>> ranges) {}
+
+    /**
+     * The filters of the hot region history. An empty list matches every row, except that of the
+     * leaders or the learners, which matches none.
+     *
+     * @param withCoverage whether pd-node adds the fields of {@link Covered}
+     */
+    public record HotQuery(
+            long startTime,
+            long endTime,
+            @Omitted List<String> hotRegionType,
+            @Omitted @Unsigned List<Long> regionIds,
+            @Omitted @Unsigned List<Long> storeIds,
+            @Omitted @Unsigned List<Long> peerIds,
+            List<Boolean> isLeaders,
+            List<Boolean> isLearners,
+            @Omitted boolean withCoverage) {
+        public static final List<Boolean> BOTH = List.of(true, false);
+
+        /** Returns the query for all rows of a period. */
+        public static HotQuery all(long since, long until, boolean withCoverage) {
+            return new HotQuery(
+                    since,
+                    until,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    BOTH,
+                    BOTH,
+                    withCoverage);
+        }
+
+        public boolean matches(HotRow row) {
+            return row.updateTime >= startTime
+                    && row.updateTime <= endTime
+                    && allows(hotRegionType, row.hotRegionType)
+                    && allows(regionIds, row.regionId)
+                    && allows(storeIds, row.storeId)
+                    && allows(peerIds, row.peerId)
+                    && isLeaders.contains(row.isLeader)
+                    && isLearners.contains(row.isLearner);
+        }
+
+        private static <T> boolean allows(List<T> wanted, T value) {
+            return wanted.isEmpty() || wanted.contains(value);
+        }
+    }
+
+    /** The hot region history. As in PD, the list is written as null if it is empty. */
+    public record HotHistory(
+            @Omitted long now,
+            @Nullable List<Period> periods,
+            @Nullable List<Gap> gaps,
+            List<HotRow> historyHotRegion)
+            implements Covered {
+        public static HotHistory of(List<HotRow> rows) {
+            return new HotHistory(0, null, null, rows.isEmpty() ? null : rows);
+        }
+
+        public boolean hasCoverage() {
+            return periods != null && gaps != null;
+        }
+    }
+
+    /** A hot peer in one sample, with its rates per second and its region's keys in hex. */
+    public record HotRow(
+            long updateTime,
+            @Unsigned long regionId,
+            @Unsigned long peerId,
+            @Unsigned long storeId,
+            boolean isLeader,
+            boolean isLearner,
+            String hotRegionType,
+            long hotDegree,
+            double flowBytes,
+            @Nullable Double flowCpu,
+            double keyRate,
+            double queryRate,
+            String startKey,
+            String endKey,
+            @Nullable Object encryptionMeta) {}
+
+    /** The setting in a response of {@link ConfigApi#SCHEDULE} that spaces the samples. */
+    public record HotSettings(@Named("hot-regions-write-interval") String writeInterval) {}
 }

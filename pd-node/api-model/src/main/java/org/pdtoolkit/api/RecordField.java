@@ -6,6 +6,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -79,6 +80,29 @@ public record RecordField(String name, Method accessor, Presence presence, boole
             name.append(Character.isUpperCase(c) ? "_" : "").append(Character.toLowerCase(c));
         }
         return name.toString();
+    }
+
+    /**
+     * Returns the fields of a record as a map, in which nested records are maps too. Unlike {@link
+     * ApiJson#tree(Object)}, it leaves other values as they are, for the encoder of a stored
+     * format.
+     */
+    public static Map<String, Object> valuesOf(Record record) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (RecordField field : of(record.getClass())) {
+            Object value = field.valueIn(record);
+            if (!field.omits(value)) {
+                values.put(field.name, plain(value));
+            }
+        }
+        return values;
+    }
+
+    private static Object plain(Object value) {
+        if (value instanceof List<?> items) {
+            return items.stream().map(RecordField::plain).toList();
+        }
+        return value instanceof Record record ? valuesOf(record) : value;
     }
 
     public Type type() {

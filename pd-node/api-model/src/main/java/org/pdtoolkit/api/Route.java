@@ -4,6 +4,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.pdtoolkit.api.ApiJson.Shape;
 
 /**
@@ -110,6 +111,16 @@ public final class Route<T> {
             same = wanted[i].startsWith("{") ? !given[i].isEmpty() : wanted[i].equals(given[i]);
         }
         return same;
+    }
+
+    /** Returns the segments of a matching target that fill the placeholders, still encoded. */
+    public List<String> values(String target) {
+        String[] wanted = path.split("\\?", 2)[0].split("/", -1);
+        String[] given = target.split("\\?", 2)[0].split("/", -1);
+        return IntStream.range(0, wanted.length)
+                .filter(i -> wanted[i].startsWith("{"))
+                .mapToObj(i -> given[i])
+                .toList();
     }
 
     /**

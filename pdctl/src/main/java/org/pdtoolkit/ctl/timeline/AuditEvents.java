@@ -11,6 +11,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.AuditApi.Change;
+import org.pdtoolkit.api.AuditApi.Entry;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.Json;
 
 /** Describes audit records, for {@code audit} and as events of the kind {@code change}. */
@@ -24,85 +35,103 @@ public final class AuditEvents {
     /** Matches store ids in a request's target or body, or in the name of a changed field. */
     static final Pattern STORES =
             Pattern.compile(
-                    "(?:/store/|/delete/|-leader-scheduler-|store-limit\\.)(\\d+)"
-                            + "|(?:store[_-]ids?|stores)"
+                    "(?:"
+                            + beforeId(StoreApi.STORE, SchedulingApi.REMOVE_STORE)
+                            + "|-leader-scheduler-|store-limit\\.)(\\d+)|(?:store[_-]ids?|stores)"
                             + IDS);
 
     private static final Pattern REGIONS =
-            Pattern.compile("(?:/operators/|/region/)(\\d+)|regions?_ids?" + IDS);
-
-    /** Matches the requests and summaries that may also come from BR, Lightning, TiCDC or TiUP. */
-    private static final Pattern SHARED_WITH_TOOLS =
             Pattern.compile(
-                    "^\\w+ (config[? ]|schedulers/|admin/|store)"
-                            + "| scheduling of | label rule |online restore");
+                    "(?:"
+                            + beforeId(
+                                    SchedulingApi.OPERATOR,
+                                    RegionApi.UNCACHE,
+                                    RegionApi.DELETE_STORED)
+                            + ")(\\d+)|regions?_ids?"
+                            + IDS);
+
+    /** Matches the summaries of requests that may also come from BR, Lightning, TiCDC or TiUP. */
+    private static final Pattern SHARED_WITH_TOOLS =
+            Pattern.compile("(^| )(scheduling of|label rule) |online restore");
 
     private AuditEvents() {}
 
+    /** Returns a regular expression for the paths of the routes without their last placeholder. */
+    private static String beforeId(Route<?>... routes) {
+        return Stream.of(routes)
+                .map(route ->
+                        route.path().replaceFirst("\\{\\w+}$", "").replaceAll("\\{\\w+}", "[^/]+"))
+                .collect(Collectors.joining("|"));
+    }
+
+    /** Converts the parsed response of {@link AuditApi#RECORDS}, which may have edited records. */
+    public static List<Entry> entries(Object tree) {
+        try {
+            return ApiJson.readList(Object.class, Json.compact(tree)).stream()
+                    .map(Entry::of)
+                    .toList();
+        } catch (InvalidJsonException e) {
+            throw Json.invalid(e);
+        }
+    }
+
     /** Returns the caller's most reliable name. */
-    public static String who(Object record) {
-        return Stream.of("etcd_user", "certificate", "user", "address")
-                .map(name -> Json.text(record, name))
+    public static String who(Entry record) {
+        return Stream.of(record.etcdUser(), record.certificate(), record.user(), record.address())
                 .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElse("");
     }
 
     /** Like {@link #who}, but names the TiDB server or the kind of tool that sent the request. */
-    public static String actor(Object record) {
+    public static String actor(Entry record) {
         String who = who(record);
-        boolean anonymous = who.equals(Json.text(record, "address"));
-        String tidb = Json.text(record, "tidb").replace(",", " or ");
+        boolean anonymous = who.equals(record.address());
+        String tidb = record.tidb().replace(",", " or ");
         if (!tidb.isEmpty()) {
             boolean shared =
-                    SHARED_WITH_TOOLS
-                            .matcher(request(record) + " " + Json.text(record, "summary"))
-                            .find();
+                    ConfigApi.SET.matches(record.target())
+                            || record.isUnder(
+                                    SchedulingApi.PAUSE_SCHEDULER,
+                                    StoreApi.STORE,
+                                    StoreApi.STORES,
+                                    AdminApi.MARKER,
+                                    AdminApi.RESET_TS,
+                                    AdminApi.SET_BASE_ID,
+                                    AdminApi.SET_LOG_LEVEL)
+                            || SHARED_WITH_TOOLS.matcher(record.summary()).find();
             return "TiDB "
                     + tidb
                     + (shared ? " or a tool on its host" : "")
                     + (anonymous ? "" : " as " + who);
         }
         // TiDB, BR and Lightning use the default name of PD's Go client.
-        return anonymous && Json.text(record, "program").startsWith("pd-http-client")
+        return anonymous && record.program().startsWith("pd-http-client")
                 ? "TiDB or a TiDB tool at " + who
                 : who;
     }
 
-    /** Returns the name of an RPC, or an HTTP method and the path below the API's prefix. */
-    public static String request(Object record) {
-        String method = Json.text(record, "method");
-        return method
-                + " "
-                + Json.text(record, "target")
-                        .replaceFirst(method.equals("gRPC") ? "^.*/" : "^/[a-z-]+/api/v./", "");
-    }
-
-    public static boolean intact(Object record) {
-        return Boolean.TRUE.equals(Json.field(record, "intact"));
-    }
-
     /** Returns ok, started, denied or the HTTP status. */
-    public static String result(Object record) {
-        String status = Json.text(record, "status");
+    public static String result(Entry record) {
+        String status = Long.toString(record.status());
         // PD also responds with 403 to some requests that it finds invalid.
-        if (status.equals("401") || Json.text(record, "result").startsWith("permission denied")) {
+        if (status.equals("401") || record.result().startsWith("permission denied")) {
             return "denied";
         }
         return Map.of("200", "ok", "0", "started").getOrDefault(status, status);
     }
 
     /** Returns whether this is the denial that a reader causes by reading the timeline. */
-    static boolean isDeniedAuditRead(Object record) {
-        return result(record).equals("denied") && request(record).startsWith("GET audit?");
+    static boolean isDeniedAuditRead(Entry record) {
+        return result(record).equals("denied") && record.is(AuditApi.RECORDS);
     }
 
     /** Describes one changed field with its old and new value. */
-    public static String change(Object change) {
-        String field = Json.text(change, "field");
+    public static String change(Change change) {
+        String field = change.field();
         String head = field.isEmpty() ? "" : field + ": ";
-        Object before = Json.field(change, "before");
-        Object after = Json.field(change, "after");
+        Object before = change.before();
+        Object after = change.after();
         if (before instanceof List<?> old
                 && after instanceof List<?> now
                 && old.size() != now.size()) {
@@ -120,60 +149,64 @@ public final class AuditEvents {
     }
 
     /** Returns no time for a record that was deleted or edited. */
-    static Optional<Instant> time(Object record) {
+    static Optional<Instant> time(Entry record) {
         try {
-            return Optional.of(Instant.parse(Json.text(record, "time")));
+            return Optional.of(Instant.parse(record.time()));
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
     }
 
-    static TimelineEvent event(Object record, Instant time) {
+    static TimelineEvent event(Entry record, Instant time) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("audit", Json.field(record, "number"));
+        fields.put("audit", record.number());
         fields.put("who", who(record));
-        fields.put("request", request(record));
+        fields.put("request", record.request());
         fields.put("result", result(record));
-        fields.put("changes", Json.list(record, "changes"));
-        if (!Json.text(record, "tidb").isEmpty()) {
-            fields.put("tidb", Json.text(record, "tidb"));
+        fields.put("changes", record.changes());
+        if (!record.tidb().isEmpty()) {
+            fields.put("tidb", record.tidb());
         }
-        StringBuilder subject = new StringBuilder(Json.text(record, "target"));
-        subject.append('\n').append(Json.text(record, "body"));
+        StringBuilder subject = new StringBuilder(record.target());
+        subject.append('\n').append(record.body());
         String prefix = fieldPrefix(record);
-        for (Object change : Json.list(record, "changes")) {
-            subject.append('\n').append(prefix).append(Json.text(change, "field"));
+        for (Change change : record.changes()) {
+            subject.append('\n').append(prefix).append(change.field());
         }
         return new TimelineEvent(
                 time,
                 "change",
                 text(record),
-                Json.text(record, "member"),
+                record.member(),
                 ids(REGIONS, subject),
                 ids(STORES, subject),
-                Json.list(record, "ranges").stream().map(TimelineEvent::range).toList(),
+                Stream.ofNullable(record.ranges())
+                        .flatMap(List::stream)
+                        .map(range ->
+                                new TimelineEvent.KeyRange("", range.startKey(), range.endKey()))
+                        .toList(),
                 fields,
                 0);
     }
 
     /** Returns the setting that contains the changed fields, if their names are store ids. */
-    private static String fieldPrefix(Object record) {
-        return request(record).matches("POST stores?/(\\d+/)?limit(\\?.*)?") ? "store-limit." : "";
+    private static String fieldPrefix(Entry record) {
+        return record.is(StoreApi.SET_LIMIT, StoreApi.SET_LIMITS) ? "store-limit." : "";
     }
 
-    private static String text(Object record) {
-        List<?> all = Json.list(record, "changes");
+    private static String text(Entry record) {
+        List<Change> all = record.changes();
         // A change without a field name, such as a new scheduler, says less than its request.
-        List<?> changes = all.stream().filter(c -> !Json.text(c, "field").isEmpty()).toList();
+        List<Change> changes = all.stream().filter(c -> !c.field().isEmpty()).toList();
         List<String> shown = new ArrayList<>();
-        for (Object change : changes.subList(0, Math.min(changes.size(), CHANGES_SHOWN_MAX))) {
+        for (Change change : changes.subList(0, Math.min(changes.size(), CHANGES_SHOWN_MAX))) {
             shown.add(cut(fieldPrefix(record) + change(change), CHANGE_CHARS_MAX));
         }
         if (changes.size() > shown.size()) {
             shown.add("and " + (changes.size() - shown.size()) + " more");
         }
         String result = result(record);
-        String body = cut(Json.text(record, "body").replaceAll("\\s+", " "), BODY_CHARS_MAX);
+        String body = cut(record.body().replaceAll("\\s+", " "), BODY_CHARS_MAX);
         ChangeSentences sentences = new ChangeSentences(record);
         String action = result.equals("ok") ? sentences.sentence() : "";
         if (action.isEmpty() && !shown.isEmpty()) {
@@ -185,21 +218,21 @@ public final class AuditEvents {
         }
         List<String> remarks = new ArrayList<>();
         if (!action.isEmpty()) {
-            remarks.add(request(record));
-        } else if (all.size() == 1 && isShortValue(Json.field(all.get(0), "before"))) {
+            remarks.add(record.request());
+        } else if (all.size() == 1 && isShortValue(all.get(0).before())) {
             remarks.add(change(all.get(0)));
         }
         if (!result.equals("ok")) {
             remarks.add(result.matches("[45]\\d\\d") ? "failed with " + result : result);
         }
         // The note is about the list of fields, which a summary replaces.
-        remarks.add(Json.text(record, "summary").isEmpty() ? Json.text(record, "note") : "");
-        remarks.add(intact(record) ? "" : "ALTERED");
-        remarks.add("audit " + Json.text(record, "number"));
+        remarks.add(record.summary().isEmpty() ? record.note() : "");
+        remarks.add(record.intact() ? "" : "ALTERED");
+        remarks.add("audit " + record.number());
         remarks.removeIf(String::isEmpty);
         return actor(record)
                 + " "
-                + (action.isEmpty() ? "sent " + (request(record) + " " + body).strip() : action)
+                + (action.isEmpty() ? "sent " + (record.request() + " " + body).strip() : action)
                 + " ("
                 + String.join(", ", remarks)
                 + ")";

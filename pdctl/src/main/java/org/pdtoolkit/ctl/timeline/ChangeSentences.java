@@ -8,82 +8,87 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.AuditApi.Entry;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.KeyspaceApi;
+import org.pdtoolkit.api.OutageApi;
+import org.pdtoolkit.api.ResourceApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.text.Times;
 
 /** Says in words what a successful audited request did, where a list of fields would not. */
 final class ChangeSentences {
-    private static final Pattern PAUSE = Pattern.compile("POST (schedulers|checker)/([^/?]+)");
-    private static final Pattern TEMPORARY = Pattern.compile("POST config\\?ttlSecond=(\\d{1,9})");
+
     private static final Pattern SETTING =
             Pattern.compile("\"(?:schedule\\.)?([\\w.-]+)\"\\s*:\\s*\"?([\\w.-]*)");
-    private static final Pattern TASK = Pattern.compile("(PUT|DELETE) maintenance/([^?]+)");
-    private static final Pattern MARKER =
-            Pattern.compile("(POST|DELETE) admin/cluster/markers/(snapshot|pitr)-.*");
+
     private static final Pattern GROUP = Pattern.compile("gRPC (Add|Modify|Delete)ResourceGroup");
     private static final Pattern MAINTAINED = Pattern.compile("stores\\.(\\d+)\\.store_id");
 
-    private final Object record;
-    private final String request;
+    private final Entry record;
 
-    ChangeSentences(Object record) {
+    ChangeSentences(Entry record) {
         this.record = record;
-        request = AuditEvents.request(record);
     }
 
     /** Returns a clause without its subject, or an empty string. */
     String sentence() {
-        if (!Json.text(record, "summary").isEmpty()) {
-            return Json.text(record, "summary");
+        if (!record.summary().isEmpty()) {
+            return record.summary();
         }
-        Matcher pause = PAUSE.matcher(request);
-        if (pause.matches() && value("delay").matches("\\d{1,9}")) {
+        if (record.is(SchedulingApi.PAUSE_SCHEDULER, SchedulingApi.PAUSE_CHECKER)
+                && value("delay").matches("\\d{1,9}")) {
+            String given = SchedulingApi.PAUSE_SCHEDULER.values(record.target()).getFirst();
             String name =
-                    pause.group(1).equals("checker")
-                            ? "the " + pause.group(2) + " checker"
-                            : pause.group(2).replaceFirst("^all$", "all schedulers");
+                    record.is(SchedulingApi.PAUSE_CHECKER)
+                            ? "the " + given + " checker"
+                            : given.replaceFirst("^all$", "all schedulers");
             Duration delay = Duration.ofSeconds(Long.parseLong(value("delay")));
             return delay.isZero()
                     ? "resumed " + name
                     : "paused " + name + " for " + Times.span(delay);
         }
-        Matcher temporary = TEMPORARY.matcher(request);
-        if (temporary.matches()) {
-            return temporary(Duration.ofSeconds(Long.parseLong(temporary.group(1))));
+        String parameter = record.query().replaceFirst(".*=", "");
+        if (record.is(ConfigApi.SET) && record.query().matches("ttlSecond=\\d{1,9}")) {
+            return temporary(Duration.ofSeconds(Long.parseLong(parameter)));
         }
-        Matcher task = TASK.matcher(request);
-        if (task.matches()) {
-            return (task.group(1).equals("PUT") ? "began" : "ended")
+        if (record.is(AdminApi.START_TASK, AdminApi.END_TASK)) {
+            return (record.is(AdminApi.START_TASK) ? "began" : "ended")
                     + " the maintenance task "
-                    + task.group(2);
+                    + String.join("/", AdminApi.START_TASK.values(record.target()));
         }
-        Matcher marker = MARKER.matcher(request);
-        if (marker.matches()) {
-            return (marker.group(1).equals("POST") ? "began a " : "ended a ")
-                    + marker.group(2).replace("pitr", "point-in-time")
+        if (record.is(AdminApi.SET_MARKER, AdminApi.DELETE_MARKER)) {
+            boolean pitr = AdminApi.MARKER.values(record.target()).getFirst().startsWith("pitr");
+            return (record.is(AdminApi.SET_MARKER) ? "began a " : "ended a ")
+                    + (pitr ? "point-in-time" : "snapshot")
                     + " restore";
         }
-        Matcher group = GROUP.matcher(request);
+        Matcher group = GROUP.matcher(record.request());
         if (group.matches()) {
             return Map.of("Add", "created", "Modify", "changed", "Delete", "deleted")
                             .get(group.group(1))
                     + " resource group "
                     + value("(?:resource_group_)?name");
         }
-        if (request.matches("POST schedulers|PUT scheduler-config/balance-range-scheduler/job")
+        if (record.is(SchedulingApi.ADD_SCHEDULER, SchedulingApi.ADD_JOB)
                 && !value("alias").isEmpty()) {
             // TiDB's alias is DB.TABLE.PARTITIONS.
             return "added a job that distributes " + value("alias").replaceFirst("\\.$", "");
         }
-        if (request.matches("DELETE scheduler-config/balance-range-scheduler/job\\?job-id=\\d+")) {
-            return "cancelled the distribution job " + request.replaceFirst(".*=", "");
+        if (record.is(SchedulingApi.CANCEL_JOB) && record.query().matches("job-id=\\d+")) {
+            return "cancelled the distribution job " + parameter;
         }
-        return request.matches("(POST|DELETE) stores/maintenance(\\?.*)?") ? maintenance() : "";
+        return record.is(OutageApi.BEGIN_MAINTENANCE, OutageApi.END_MAINTENANCE)
+                ? maintenance()
+                : "";
     }
 
     private String temporary(Duration ttl) {
         String settings =
-                SETTING.matcher(Json.text(record, "body"))
+                SETTING.matcher(record.body())
                         .results()
                         .map(one -> one.group(1) + (ttl.isZero() ? "" : "=" + one.group(2)))
                         .collect(Collectors.joining(", "));
@@ -94,20 +99,20 @@ final class ChangeSentences {
 
     private String maintenance() {
         List<String> entered = new ArrayList<>();
-        for (Object change : Json.list(record, "changes")) {
-            Matcher field = MAINTAINED.matcher(Json.text(change, "field"));
+        for (AuditApi.Change change : record.changes()) {
+            Matcher field = MAINTAINED.matcher(change.field());
             if (field.matches()) {
                 entered.add(field.group(1));
             }
         }
-        if (request.startsWith("DELETE")) {
+        if (record.is(OutageApi.END_MAINTENANCE)) {
             return entered.isEmpty() ? "" : "ended the maintenance of " + stores(entered);
         }
-        List<String> named = AuditEvents.ids(AuditEvents.STORES, Json.text(record, "body"));
+        List<String> named = AuditEvents.ids(AuditEvents.STORES, record.body());
         if (named.isEmpty()) {
             return "";
         }
-        boolean renewed = entered.isEmpty() && Json.text(record, "note").isEmpty();
+        boolean renewed = entered.isEmpty() && record.note().isEmpty();
         return (renewed ? "renewed" : "began")
                 + " the maintenance of "
                 + stores(named)
@@ -123,14 +128,18 @@ final class ChangeSentences {
 
     /** Returns the changed object if only the request's body names it, or else an empty string. */
     String subject() {
-        return switch (request.replaceFirst("\\?.*", "")) {
-            case "POST config/rule" -> "placement rule " + value("group_id") + "/" + value("id");
-            case "POST config/rule_group" -> "rule group " + value("id");
-            case "POST config/region-label/rule" -> "label rule " + value("id");
-            case "POST config/group", "PUT config/group" -> "resource group " + value("name");
-            case "POST keyspaces", "POST keyspaces/id" -> "keyspace " + value("name|id");
-            default -> "";
-        };
+        if (record.is(RuleApi.SET_RULE)) {
+            return "placement rule " + value("group_id") + "/" + value("id");
+        } else if (record.is(RuleApi.SET_GROUP)) {
+            return "rule group " + value("id");
+        } else if (record.is(RuleApi.SET_LABEL_RULE)) {
+            return "label rule " + value("id");
+        } else if (record.is(ResourceApi.CREATE_GROUP, ResourceApi.UPDATE_GROUP)) {
+            return "resource group " + value("name");
+        }
+        return record.is(KeyspaceApi.CREATE, KeyspaceApi.CREATE_WITH_ID)
+                ? "keyspace " + value("name|id")
+                : "";
     }
 
     /** Returns a field of the body, which is JSON or protobuf text and may be truncated. */
@@ -140,7 +149,7 @@ final class ChangeSentences {
                                 "(?<![\\w-])(?:"
                                         + name
                                         + ")\"?\\s*:\\s*(?:\"((?:[^\"\\\\]|\\\\.)*+)|(\\w+))")
-                        .matcher(Json.text(record, "body"));
+                        .matcher(record.body());
         return found.find() ? Objects.requireNonNullElse(found.group(1), found.group(2)) : "";
     }
 }

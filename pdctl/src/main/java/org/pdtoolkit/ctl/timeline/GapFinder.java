@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.HistoryApi.Covered;
 import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -33,16 +33,16 @@ final class GapFinder {
             "no member has a record; there was no PD leader or no store yet, or the history was"
                     + " off or is lost";
 
-    private final List<? extends MemberRead<?>> reads;
+    private final List<? extends MemberRead<? extends Covered>> reads;
     private final List<ElectionRecord> elections;
 
     /**
      * Creates a finder.
      *
-     * @param reads each member's response, with the fields now, periods and gaps
+     * @param reads each member's response
      * @param elections oldest first; empty if unknown
      */
-    GapFinder(List<? extends MemberRead<?>> reads, List<ElectionRecord> elections) {
+    GapFinder(List<? extends MemberRead<? extends Covered>> reads, List<ElectionRecord> elections) {
         this.reads = reads;
         this.elections = elections;
     }
@@ -51,10 +51,10 @@ final class GapFinder {
     List<Gap> find(TimeRange range) {
         List<Gap> lost = new ArrayList<>();
         List<TimeRange> explained = new ArrayList<>();
-        for (MemberRead<?> read : reads) {
+        for (MemberRead<? extends Covered> read : reads) {
             explained.addAll(periods(read));
-            for (Object gap : Json.list(read.value(), "gaps")) {
-                explained.add(period(gap));
+            for (HistoryApi.Gap gap : read.ok() ? read.value().gaps() : List.<HistoryApi.Gap>of()) {
+                explained.add(period(gap.since(), gap.until()));
                 lost.add(reported(read.member(), gap, range));
             }
         }
@@ -89,17 +89,16 @@ final class GapFinder {
         return !elections.isEmpty() && elections.size() < ElectionRecord.KEPT_MAX;
     }
 
-    private static TimeRange period(Object json) {
-        return TimeRange.ofMillis(
-                JsonNumbers.unsigned(json, "since"),
-                Math.min(JsonNumbers.unsigned(json, "until"), Long.MAX_VALUE - 1) + 1);
+    private static TimeRange period(long since, long until) {
+        return TimeRange.ofMillis(since, Math.min(until, Long.MAX_VALUE - 1) + 1);
     }
 
-    private static List<TimeRange> periods(MemberRead<?> read) {
-        long now = JsonNumbers.unsigned(read.value(), "now");
+    private static List<TimeRange> periods(MemberRead<? extends Covered> read) {
         List<TimeRange> periods = new ArrayList<>();
-        for (Object json : Json.list(read.value(), "periods")) {
-            TimeRange period = period(json);
+        for (HistoryApi.Period one :
+                read.ok() ? read.value().periods() : List.<HistoryApi.Period>of()) {
+            long now = read.value().now();
+            TimeRange period = period(one.since(), one.until());
             // The member's clock may be behind the client's.
             boolean current = now > 0 && period.until().toEpochMilli() > now - CURRENT_MILLIS;
             periods.add(current ? new TimeRange(period.since(), Instant.MAX) : period);
@@ -107,9 +106,9 @@ final class GapFinder {
         return periods;
     }
 
-    private static Gap reported(String member, Object gap, TimeRange range) {
-        String cause = Json.text(gap, "cause");
-        TimeRange period = period(gap).within(range);
+    private static Gap reported(String member, HistoryApi.Gap gap, TimeRange range) {
+        String cause = gap.cause();
+        TimeRange period = period(gap.since(), gap.until()).within(range);
         if (cause.equals("expired")) {
             return new Gap(period, "", "older than the retention period");
         }
@@ -122,7 +121,7 @@ final class GapFinder {
                     case "size-limit" -> "its history reached the size limit";
                     default -> cause;
                 };
-        long count = JsonNumbers.unsigned(gap, "records");
+        long count = gap.records();
         String what = count == 0 ? "records" : Words.count(count, "record");
         return new Gap(period, member, member + " lost " + what + " because " + why);
     }
@@ -140,7 +139,7 @@ final class GapFinder {
             gaps.add(unknownLeader(period, !hasAllElections(), NO_RECORD));
             return;
         }
-        MemberRead<?> read =
+        MemberRead<? extends Covered> read =
                 reads.stream().filter(r -> r.member().equals(leader)).findFirst().orElse(null);
         if (read == null || !read.ok()) {
             String why = read == null ? "is no longer a member" : failure(read);
@@ -172,7 +171,8 @@ final class GapFinder {
     }
 
     private Gap unknownLeader(TimeRange period, boolean anyMember, String otherwise) {
-        List<? extends MemberRead<?>> failed = reads.stream().filter(r -> !r.ok()).toList();
+        List<? extends MemberRead<? extends Covered>> failed =
+                reads.stream().filter(r -> !r.ok()).toList();
         if (!anyMember || failed.isEmpty()) {
             return new Gap(period, "", otherwise, Gap.Cause.NOT_RECORDED);
         }

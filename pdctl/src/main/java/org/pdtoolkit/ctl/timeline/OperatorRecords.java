@@ -5,9 +5,9 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.text.Times;
@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.text.Times;
  * memory for ten minutes.
  */
 public final class OperatorRecords {
-    public static final String PATH = "/pd/api/v1/operators/records";
 
     /** Matches the stores in "transfer leader: store 1 to 2" and "mv peer: store [1 3] to [4]". */
     private static final Pattern STORES =
@@ -28,8 +27,10 @@ public final class OperatorRecords {
     /** Returns the leader's records as events, for a server without a history. */
     static List<TimelineEvent> read(PdClient client) {
         try {
-            return Json.items(client.json("get the finished operators", PATH)).stream()
-                    .map(record -> event(record.toString()))
+            return client
+                    .get("get the finished operators", SchedulingApi.FINISHED_OPERATORS)
+                    .stream()
+                    .map(OperatorRecords::event)
                     .toList();
         } catch (CtlException e) {
             // PD fails if it has no records. The whole period is already reported as a gap.
@@ -54,26 +55,26 @@ public final class OperatorRecords {
 
     /** Returns whether an event is the end of one operator. */
     public static boolean isEnd(TimelineEvent event) {
-        return !event.regions().isEmpty() && !event.field("duration_ms").isEmpty();
+        return !event.regions().isEmpty() && !event.details().durationMs().isEmpty();
     }
 
     /** Formats the end of an operator like PD's record, without the parts that events lack. */
     public static String record(TimelineEvent end) {
-        String status = end.field("status");
+        String status = end.details().status();
         String description =
                 end.text()
                         .replaceFirst("^regions? [\\d, and]+: ", "")
                         .replaceFirst("^(.*?}) [a-z ]+ after .*", "$1");
-        String reason = end.field("reason");
+        String reason = end.details().reason();
         return "%s (kind:%s, region:%s(), status:%s%s)%s (finishAt:%s +0000 UTC, duration:%sms)"
                 .formatted(
                         description,
-                        end.field("kinds"),
+                        end.details().kinds(),
                         end.regions().get(0),
                         status,
                         reason.isEmpty() ? "" : ", reason:" + reason,
                         status.equals("finished") || status.equals("timeout") ? " " + status : "",
                         Times.local(end.time(), ZoneOffset.UTC),
-                        end.field("duration_ms"));
+                        end.details().durationMs());
     }
 }

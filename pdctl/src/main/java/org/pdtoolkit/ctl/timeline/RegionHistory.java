@@ -9,11 +9,12 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Discovery;
+import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.timeline.TimelineEvent.KeyRange;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * The events of a region or a key, across splits and merges.
@@ -45,16 +46,24 @@ public record RegionHistory(Timeline.Result result, KeyRange keys, Presence pres
     public static RegionHistory ofRegion(
             Connection connection, String id, TimeRange period, int limit) {
         Timeline timeline = Timeline.open(connection);
-        Object region = timeline.members().hasQuorum() ? current(connection, id) : null;
-        Presence presence =
-                region == null
-                        ? Presence.UNKNOWN
-                        : Json.text(region, "id").equals(id) ? Presence.EXISTS : Presence.GONE;
+        Region region = null;
+        Presence presence = Presence.UNKNOWN;
+        try {
+            if (timeline.members().hasQuorum()) {
+                region = RegionScan.byId(new PdClient(Discovery.quick(connection)), id);
+                presence = region == null ? Presence.GONE : Presence.EXISTS;
+            }
+        } catch (CtlException e) {
+            Cancellation.check();
+            presence = e.exit() == ExitCode.NOT_FOUND ? Presence.GONE : presence;
+        }
         Timeline.Result own = timeline.read(byId(period, id), limit);
         KeyRange keys =
-                presence == Presence.EXISTS
+                region != null
                         ? new KeyRange(
-                                id, Json.text(region, "start_key"), Json.text(region, "end_key"))
+                                id,
+                                RegionScan.hex(region.startKey()),
+                                RegionScan.hex(region.endKey()))
                         : latestRange(own.events(), id);
         if (keys == null) {
             // The region may have been created or merged outside of the period.
@@ -87,18 +96,6 @@ public record RegionHistory(Timeline.Result result, KeyRange keys, Presence pres
 
     private static EventFilter byKeys(TimeRange period, KeyRange keys) {
         return new EventFilter(period, List.of(), List.of(), List.of(), keys);
-    }
-
-    /** Returns the region's JSON, an empty list if it does not exist, or {@code null}. */
-    private static Object current(Connection connection, String id) {
-        try {
-            PdClient client = new PdClient(Discovery.quick(connection));
-            Object json = client.json("get the region", "/pd/api/v1/region/id/" + id);
-            return json == null || Json.text(json, "id").equals("0") ? List.of() : json;
-        } catch (CtlException e) {
-            Cancellation.check();
-            return e.exit() == ExitCode.NOT_FOUND ? List.of() : null;
-        }
     }
 
     private static KeyRange latestRange(List<TimelineEvent> events, String id) {

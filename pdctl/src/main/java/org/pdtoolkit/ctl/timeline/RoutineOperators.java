@@ -34,8 +34,8 @@ final class RoutineOperators {
 
     private static boolean isRoutine(TimelineEvent event) {
         return event.kind().equals("operator")
-                && List.of("started", "finished").contains(event.field("status"))
-                && !event.field("kinds").contains("admin");
+                && List.of("started", "finished").contains(event.details().status())
+                && !event.details().kinds().contains("admin");
     }
 
     private static TimelineEvent summary(List<TimelineEvent> run, ZoneId zone) {

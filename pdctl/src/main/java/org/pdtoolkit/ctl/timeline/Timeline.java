@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.timeline;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,6 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.AuditApi.Entry;
+import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.HistoryApi.Covered;
+import org.pdtoolkit.api.HistoryApi.EventPage;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -23,6 +27,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -69,7 +74,7 @@ public final class Timeline {
             boolean supported) {}
 
     /** A member's events, oldest first, and its last response for the periods and gaps. */
-    private record Pages(List<TimelineEvent> events, Object coverage) {}
+    private record Pages(List<TimelineEvent> events, EventPage coverage) {}
 
     private Timeline(Connection connection, Instant now, MemberStates states) {
         this.connection = connection;
@@ -98,7 +103,7 @@ public final class Timeline {
     /** Returns the newest events that match, at most {@code limit}, and the missing periods. */
     public Result read(EventFilter filter, int limit) {
         List<TimelineEvent> events = new ArrayList<>();
-        List<MemberRead<Object>> coverage = new ArrayList<>();
+        List<MemberRead<Covered>> coverage = new ArrayList<>();
         for (MemberRead<Pages> read : readMembers(client -> pages(client, filter, limit))) {
             coverage.add(checked(read));
             if (coverage.getLast().ok()) {
@@ -145,9 +150,9 @@ public final class Timeline {
     /**
      * Returns the periods that the members' responses do not cover, with the reasons.
      *
-     * @param reads the parsed response of each member, with the fields now, periods and gaps
+     * @param reads the response of each member
      */
-    public List<Gap> gaps(TimeRange period, List<? extends MemberRead<?>> reads) {
+    public List<Gap> gaps(TimeRange period, List<? extends MemberRead<? extends Covered>> reads) {
         return new GapFinder(reads, elections()).find(past(period));
     }
 
@@ -161,11 +166,6 @@ public final class Timeline {
         return endsNow ? new TimeRange(period.since(), OPEN_END) : period;
     }
 
-    private static Object page(PdClient client, String query) {
-        return Json.parse(
-                client.getLocal("get the history", API + "history/events?" + query).body());
-    }
-
     private TimeRange past(TimeRange period) {
         return period.within(new TimeRange(Instant.EPOCH, now));
     }
@@ -177,15 +177,19 @@ public final class Timeline {
             // One event more than the limit shows that the result is truncated.
             int size = Math.min(limit + 1 - events.size(), PAGE_EVENTS_MAX);
             String query = filter.query() + "&replicated=true&order=desc&limit=" + size;
-            String cursor = URLEncoder.encode(after, StandardCharsets.UTF_8);
-            Object page = page(client, query + (after.isEmpty() ? "" : "&after=" + cursor));
-            for (Object json : Json.list(page, "events")) {
-                TimelineEvent event = TimelineEvent.parse(Json.text(page, "member"), json);
+            String cursor =
+                    after.isEmpty()
+                            ? ""
+                            : "&after=" + URLEncoder.encode(after, StandardCharsets.UTF_8);
+            EventPage page =
+                    client.getLocal("get the history", HistoryApi.EVENTS.query(query + cursor));
+            for (HistoryApi.Event recorded : page.events()) {
+                TimelineEvent event = TimelineEvent.of(page.member(), recorded);
                 if (filter.matches(event)) {
                     events.add(event);
                 }
             }
-            String next = Json.text(page, "next");
+            String next = page.next();
             if (next.isEmpty() || next.equals(after) || events.size() > limit) {
                 Collections.reverse(events);
                 return new Pages(events, page);
@@ -195,11 +199,11 @@ public final class Timeline {
     }
 
     /** Rejects the response of another member, which a proxy or a load balancer may return. */
-    private static MemberRead<Object> checked(MemberRead<Pages> read) {
+    private static MemberRead<Covered> checked(MemberRead<Pages> read) {
         if (!read.ok()) {
             return new MemberRead<>(read.member(), null, read.failure());
         }
-        String actual = Json.text(read.value().coverage(), "member");
+        String actual = read.value().coverage().member();
         return actual.equals(read.member())
                 ? new MemberRead<>(actual, read.value().coverage(), null)
                 : new MemberRead<>(
@@ -209,9 +213,9 @@ public final class Timeline {
                                 ExitCode.CANNOT_CONNECT, actual + " responds at its address", ""));
     }
 
-    private List<String> notes(List<MemberRead<Object>> reads, List<Gap> gaps) {
+    private List<String> notes(List<MemberRead<Covered>> reads, List<Gap> gaps) {
         List<String> notes = new ArrayList<>();
-        for (MemberRead<Object> read : reads) {
+        for (MemberRead<Covered> read : reads) {
             String failure = read.ok() || read.unsupported() ? "" : GapFinder.failure(read);
             if (!failure.isEmpty() && gaps.stream().noneMatch(g -> g.reason().contains(failure))) {
                 notes.add(
@@ -239,27 +243,24 @@ public final class Timeline {
         return notes;
     }
 
-    /** Reads replicated data from the member that has applied the most entries and responds. */
-    private List<?> replicated(String what, String path) {
+    /** Returns a client that reads from the member that has applied the most entries. */
+    private PdClient freshest() {
         List<Endpoint> freshestFirst =
                 states.reachable().stream()
                         .sorted(Comparator.comparingLong(m -> -m.status().appliedIndex()))
                         .flatMap(member -> member.endpoints().stream())
                         .toList();
-        PdClient client =
-                new PdClient(
-                        freshestFirst.isEmpty()
-                                ? connection
-                                : connection.withEndpoints(freshestFirst));
-        return Json.items(Json.parse(client.getLocal(what, API + path).body()));
+        return new PdClient(
+                freshestFirst.isEmpty() ? connection : connection.withEndpoints(freshestFirst));
     }
 
     private List<ElectionRecord> elections() {
         if (elections == null) {
             elections = new ArrayList<>();
             try {
-                replicated("get the elections", "members/elections")
-                        .forEach(json -> elections.add(0, ElectionRecord.parse(json)));
+                freshest()
+                        .getLocal("get the elections", RaftApi.ELECTIONS)
+                        .forEach(json -> elections.add(0, ElectionRecord.parse(Json.tree(json))));
             } catch (CtlException e) {
                 Cancellation.check();
                 electionsFailure = e;
@@ -280,7 +281,7 @@ public final class Timeline {
     }
 
     private void addChanges(TimeRange period, List<TimelineEvent> events, List<Gap> gaps) {
-        List<?> records;
+        List<Entry> records;
         try {
             records = audit(AUDIT_FIRST_PAGE);
             if (records.size() == AUDIT_FIRST_PAGE && !unread(records, period).isEmpty()) {
@@ -295,12 +296,12 @@ public final class Timeline {
             }
             return;
         }
-        List<Object> readable = new ArrayList<>();
+        List<Entry> readable = new ArrayList<>();
         Instant later = now;
-        for (Object record : records) {
+        for (Entry record : records) {
             Optional<Instant> time = AuditEvents.time(record);
             if (time.isEmpty()) {
-                String reason = "audit record " + Json.text(record, "number") + " is unreadable";
+                String reason = "audit record " + record.number() + " is unreadable";
                 gaps.add(
                         new Gap(
                                 new TimeRange(later.minusMillis(1), later).within(period),
@@ -316,7 +317,7 @@ public final class Timeline {
         Collections.reverse(readable);
         IdleRequests idle = new IdleRequests();
         List<TimelineEvent> changes = new ArrayList<>();
-        for (Object record : readable) {
+        for (Entry record : readable) {
             Instant time = AuditEvents.time(record).orElseThrow();
             if (!idle.isIdle(record, time)) {
                 changes.add(AuditEvents.event(record, time));
@@ -331,14 +332,18 @@ public final class Timeline {
         }
     }
 
-    private List<?> audit(int limit) {
-        return replicated("get the audit records", "audit?serializable=true&limit=" + limit);
+    private List<Entry> audit(int limit) {
+        Request request =
+                new Request(
+                        "get the audit records",
+                        AuditApi.RECORDS.query("serializable=true&limit=" + limit));
+        return AuditEvents.entries(Json.parse(freshest().call(request.local()).body()));
     }
 
     /** Returns the part of a period that precedes the oldest of the audit records. */
-    private static TimeRange unread(List<?> records, TimeRange period) {
-        Object oldest = records.getLast();
-        return before(AuditEvents.time(oldest).orElse(period.until()), period);
+    private static TimeRange unread(List<Entry> records, TimeRange period) {
+
+        return before(AuditEvents.time(records.getLast()).orElse(period.until()), period);
     }
 
     private static TimeRange before(Instant time, TimeRange period) {

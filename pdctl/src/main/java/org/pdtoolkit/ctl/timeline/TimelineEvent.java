@@ -2,12 +2,11 @@ package org.pdtoolkit.ctl.timeline;
 
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
@@ -16,7 +15,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * @param member the member that recorded the event
  * @param regions the ids of the regions involved, the main one first
  * @param stores the ids of the stores involved, the main one first
- * @param fields details that depend on the kind, as {@link Json} values
+ * @param fields details that depend on the kind, as {@link Json} values or records
  * @param count 0 for a single event; for a summary, the number of events that it replaces
  */
 public record TimelineEvent(
@@ -27,7 +26,7 @@ public record TimelineEvent(
         List<String> regions,
         List<String> stores,
         List<KeyRange> ranges,
-        Map<String, Object> fields,
+        Map<String, ?> fields,
         long count) {
 
     /** The keys of a region, in upper-case hex. An empty end is the end of the key space. */
@@ -51,39 +50,34 @@ public record TimelineEvent(
 
     /** Creates an event that concerns no region or store. */
     public static TimelineEvent of(
-            Instant time, String kind, String text, String member, Map<String, Object> fields) {
+            Instant time, String kind, String text, String member, Map<String, ?> fields) {
         return new TimelineEvent(
                 time, kind, text, member, List.of(), List.of(), List.of(), fields, 0);
     }
 
-    /** Parses an event in a member's response. A replicated event names its own member. */
-    static TimelineEvent parse(String member, Object json) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        if (Json.field(json, "fields") instanceof Map<?, ?> given) {
-            given.forEach((name, value) -> fields.put(name.toString(), value));
-        }
+    /** Converts an event in a member's response. A replicated event names its own member. */
+    static TimelineEvent of(String member, HistoryApi.Event event) {
         return new TimelineEvent(
-                Instant.ofEpochMilli(JsonNumbers.unsigned(json, "time")),
-                Json.text(json, "kind"),
-                Json.text(json, "text"),
-                Json.field(json, "member") instanceof String recorder ? recorder : member,
-                Json.list(json, "region_ids").stream().map(String::valueOf).toList(),
-                Json.list(json, "store_ids").stream().map(String::valueOf).toList(),
-                Json.list(json, "ranges").stream().map(TimelineEvent::range).toList(),
-                fields,
-                JsonNumbers.unsigned(json, "count"));
+                Instant.ofEpochMilli(event.time()),
+                event.kind(),
+                event.text(),
+                event.member().isEmpty() ? member : event.member(),
+                event.regionIds().stream().map(Long::toUnsignedString).toList(),
+                event.storeIds().stream().map(Long::toUnsignedString).toList(),
+                event.ranges().stream()
+                        .map(one ->
+                                new KeyRange(
+                                        Long.toUnsignedString(one.regionId()),
+                                        one.startKey(),
+                                        one.endKey()))
+                        .toList(),
+                event.fields(),
+                event.count());
     }
 
-    static KeyRange range(Object json) {
-        return new KeyRange(
-                Json.text(json, "region_id"),
-                Json.text(json, "start_key"),
-                Json.text(json, "end_key"));
-    }
-
-    /** Returns a field as a string, which is empty if the field is absent. */
-    public String field(String name) {
-        return Json.text(fields, name);
+    /** Returns the fields that commands interpret. */
+    public HistoryApi.EventDetails details() {
+        return Json.convert(HistoryApi.EventDetails.class, fields);
     }
 
     /** Returns whether the event replaces several events of a storm. */

@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -138,7 +139,7 @@ public final class TimelinePrinter {
     }
 
     private TimelineEvent event(Gap gap) {
-        Map<String, Object> fields = new LinkedHashMap<>();
+        Map<String, String> fields = new LinkedHashMap<>();
         fields.put("until", millis(gap.period().until()));
         fields.put("reason", gap.reason());
         return TimelineEvent.of(gap.period().since(), "gap", gap.text(zone), gap.member(), fields);
@@ -243,7 +244,7 @@ public final class TimelinePrinter {
             tree.put("count", Math.max(1, event.count()));
             if (detailed) {
                 tree.put("ranges", event.ranges().stream().map(EventView::range).toList());
-                tree.put("details", event.fields());
+                tree.put("details", Json.tree(event.fields()));
             }
             return tree;
         }

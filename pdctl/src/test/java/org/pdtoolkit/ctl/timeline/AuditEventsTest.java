@@ -11,12 +11,18 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Json;
 
 /** Tests the sentences of change events. JSON is written with single quotes. */
 class AuditEventsTest {
-    private static Object record(String request, String body, String more) {
+    private static AuditApi.Entry record(String request, String body, String more) {
         String[] words = request.split(" ", 2);
+        String prefix =
+                words[1].startsWith("maintenance/")
+                        ? Route.V2
+                        : words[1].equals("config/group") ? Route.RESOURCES : Route.V1;
         Map<Object, Object> record =
                 new LinkedHashMap<>(
                         Map.of(
@@ -31,14 +37,15 @@ class AuditEventsTest {
                                 "method",
                                 words[0],
                                 "target",
-                                "/pd/api/v1/" + words[1],
+                                prefix + words[1],
                                 "body",
                                 body.replace('\'', '"')));
         record.putAll((Map<?, ?>) Json.parse("{" + more.replace('\'', '"') + "}"));
-        return Json.parse(Json.compact(record));
+        record.put("time", "1970-01-01T00:00:00Z");
+        return AuditApi.Entry.of(record);
     }
 
-    private static String text(Object record) {
+    private static String text(AuditApi.Entry record) {
         return AuditEvents.event(record, Instant.EPOCH).text();
     }
 
@@ -105,7 +112,7 @@ gRPC AddResourceGroup        | group { name: 'r' } | created resource group r
     @Test
     void renewalsAndRequestsWithoutEffectAreIdle() {
         IdleRequests idle = new IdleRequests();
-        Object pause = record("POST config?ttlSecond=300", "{'a':1}", "");
+        AuditApi.Entry pause = record("POST config?ttlSecond=300", "{'a':1}", "");
         assertFalse(idle.isIdle(pause, Instant.EPOCH));
         assertTrue(idle.isIdle(pause, Instant.ofEpochSecond(100)));
         assertFalse(idle.isIdle(pause, Instant.ofEpochSecond(3_600)));
@@ -126,7 +133,7 @@ gRPC AddResourceGroup        | group { name: 'r' } | created resource group r
     @Test
     void aRequestThatToolsSendTooIsNotAttributedToTidbAlone() {
         String tidb = "'tidb':'10.0.0.5:4000'";
-        for (Object record :
+        for (AuditApi.Entry record :
                 List.of(
                         record("POST schedulers/all", "", tidb),
                         record("POST config", "", tidb),

@@ -11,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
@@ -33,10 +34,16 @@ class LeaderGapsTest {
         "800, the election was shorter"
     })
     void onlyAnElectionOfThatLengthMeansNoLeader(Long detectionMillis, String reason) {
-        Object periods =
-                Json.parse(
-                        "{\"periods\":[{\"since\":1000,\"until\":9999},"
-                                + "{\"since\":70000,\"until\":99999}]}");
+        HistoryApi.Covered periods =
+                new HistoryApi.EventPage(
+                        "pd1",
+                        200_000,
+                        List.of(),
+                        "",
+                        List.of(
+                                new HistoryApi.Period(1_000, 9_999),
+                                new HistoryApi.Period(70_000, 99_999)),
+                        List.of());
         List<ElectionRecord> elections = new ArrayList<>(List.of(election(1_000, 0)));
         if (detectionMillis != null) {
             elections.add(election(70_010, detectionMillis));

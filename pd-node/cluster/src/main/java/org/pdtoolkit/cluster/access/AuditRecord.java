@@ -1,10 +1,12 @@
 package org.pdtoolkit.cluster.access;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.RecordField;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.units.Secrets;
 import org.pdtoolkit.wire.JsonTree;
 
@@ -86,54 +88,53 @@ public record AuditRecord(
 
         /** Returns the stored form, as a {@link JsonTree} value. */
         public Map<String, Object> toJson() {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("field", field);
-            json.put("before", before);
-            json.put("after", after);
-            return json;
+            return RecordField.valuesOf(toApi());
+        }
+
+        private AuditApi.Change toApi() {
+            return new AuditApi.Change(field, before, after);
         }
     }
 
-    /**
-     * Returns the stored form of this record, without the bookkeeping fields (such as the previous
-     * record's hash) that {@link AuditStore} adds.
-     */
+    /** Returns the form of this record in the log, which lacks the fields of the hash chain. */
     public Map<String, Object> toJson() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("time", request.time());
-        json.put("member", request.member());
-        json.put("user", request.user());
-        json.put("program", request.program());
-        if (!request.etcdUser().isEmpty()) {
-            json.put("etcd_user", request.etcdUser());
-        }
-        if (!request.roles().isEmpty()) {
-            json.put("roles", request.roles());
-        }
-        json.put("certificate", request.certificate());
-        json.put("address", request.address());
-        if (!tidb.isEmpty()) {
-            json.put("tidb", tidb);
-        }
-        json.put("via", request.via());
-        json.put("method", request.method());
-        json.put("target", request.target());
-        json.put("body", request.body());
-        json.put("status", status);
-        json.put("result", result);
-        json.put("changes", changes.stream().map(FieldChange::toJson).toList());
-        if (!summary.text().isEmpty()) {
-            json.put("summary", Secrets.hideInUrls(summary.text()));
-            json.put("ranges", summary.ranges().stream().map(AuditRecord::toJson).toList());
-        }
-        json.put("note", note);
-        return json;
+        return toJson(null, null);
     }
 
-    private static Map<String, Object> toJson(KeySpan span) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("start_key", span.start().toHex().toUpperCase(Locale.ROOT));
-        json.put("end_key", span.end().toHex().toUpperCase(Locale.ROOT));
-        return json;
+    /** Returns the stored form of this record, as a {@link JsonTree} value. */
+    Map<String, Object> toJson(Long missed, String previousHash) {
+        List<RuleApi.Range> ranges =
+                summary.ranges().stream()
+                        .map(span -> new RuleApi.Range(hex(span.start()), hex(span.end())))
+                        .toList();
+        return RecordField.valuesOf(
+                new AuditApi.Entry(
+                        0,
+                        request.time(),
+                        request.member(),
+                        request.user(),
+                        request.program(),
+                        request.etcdUser(),
+                        request.roles(),
+                        request.certificate(),
+                        request.address(),
+                        tidb,
+                        request.via(),
+                        request.method(),
+                        request.target(),
+                        request.body(),
+                        status,
+                        result,
+                        changes.stream().map(FieldChange::toApi).toList(),
+                        Secrets.hideInUrls(summary.text()),
+                        summary.text().isEmpty() ? null : ranges,
+                        note,
+                        missed,
+                        previousHash,
+                        false));
+    }
+
+    private static String hex(Bytes key) {
+        return key.toHex().toUpperCase(Locale.ROOT);
     }
 }

@@ -161,10 +161,7 @@ public final class AuditStore {
         }
 
         private Bytes encode(String previousHash) {
-            Map<String, Object> json = record.toJson();
-            json.put("missed", missed);
-            json.put(PREVIOUS, previousHash);
-            return JsonTree.encode(json);
+            return JsonTree.encode(record.toJson(missed, previousHash));
         }
 
         private boolean isStored(OpResult.Txn result) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.history;
 
 import java.util.List;
 import java.util.Locale;
+import org.pdtoolkit.api.HistoryApi;
 
 /**
  * The times for which a member's history is complete: inside a period and outside every gap. All
@@ -14,6 +15,24 @@ public record Coverage(List<Period> periods, List<Gap> gaps) {
     public Coverage {
         periods = List.copyOf(periods);
         gaps = List.copyOf(gaps);
+    }
+
+    /** Returns the periods in the form of the HTTP API. */
+    public List<HistoryApi.Period> apiPeriods() {
+        return periods.stream().map(one -> new HistoryApi.Period(one.since, one.until)).toList();
+    }
+
+    /** Returns the gaps in the form of the HTTP API. */
+    public List<HistoryApi.Gap> apiGaps() {
+        return gaps.stream()
+                .map(one ->
+                        new HistoryApi.Gap(
+                                one.since,
+                                one.until,
+                                one.stream.label(),
+                                one.cause.label(),
+                                one.records))
+                .toList();
     }
 
     /** A period in which this member recorded. */

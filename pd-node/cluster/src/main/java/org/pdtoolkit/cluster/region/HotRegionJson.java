@@ -1,7 +1,7 @@
 package org.pdtoolkit.cluster.region;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.schedule.hot.Loads;
@@ -13,23 +13,24 @@ import org.pdtoolkit.schedule.hot.Loads;
 public final class HotRegionJson {
     private HotRegionJson() {}
 
-    public static Map<String, Object> toJson(HotRegionEntry entry) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("update_time", entry.updateTime());
-        json.put("region_id", entry.regionId());
-        json.put("peer_id", entry.peerId());
-        json.put("store_id", entry.storeId());
-        json.put("is_leader", entry.leader());
-        json.put("is_learner", entry.learner());
-        json.put("hot_region_type", entry.type());
-        json.put("hot_degree", entry.hotDegree());
-        json.put("flow_bytes", entry.rates().bytes());
-        json.put("flow_cpu", entry.rates().cpu());
-        json.put("key_rate", entry.rates().keys());
-        json.put("query_rate", entry.rates().queries());
-        json.put("start_key", entry.startKey());
-        json.put("end_key", entry.endKey());
-        return json;
+    public static HistoryApi.HotRow toRow(HotRegionEntry entry) {
+        Loads rates = entry.rates();
+        return new HistoryApi.HotRow(
+                entry.updateTime(),
+                entry.regionId(),
+                entry.peerId(),
+                entry.storeId(),
+                entry.leader(),
+                entry.learner(),
+                entry.type(),
+                entry.hotDegree(),
+                rates.bytes(),
+                rates.cpu(),
+                rates.keys(),
+                rates.queries(),
+                entry.startKey(),
+                entry.endKey(),
+                null);
     }
 
     /**

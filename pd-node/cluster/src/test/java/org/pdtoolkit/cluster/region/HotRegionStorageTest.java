@@ -31,7 +31,6 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
-import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 
@@ -113,7 +112,7 @@ class HotRegionStorageTest {
         pass(599_000);
         assertEquals(List.of(), found(0, Long.MAX_VALUE), "not yet");
         pass(1_000);
-        Map<?, ?> line = HotRegionJson.toJson(found(0, Long.MAX_VALUE).get(0));
+        Map<?, ?> line = RecordField.valuesOf(HotRegionJson.toRow(found(0, Long.MAX_VALUE).get(0)));
         assertEquals(START + 600_000, line.get("update_time"));
         assertEquals(5L, line.get("region_id"));
         assertEquals(11L, line.get("peer_id"));
@@ -152,7 +151,7 @@ class HotRegionStorageTest {
         pass(600_000);
         List<HotRegionEntry> all = found(0, Long.MAX_VALUE);
         assertEquals(2, all.size());
-        assertEquals(RELEASED_LINE, JsonTree.encode(HotRegionJson.toJson(all.get(0))).toUtf8());
+        assertEquals(RELEASED_LINE, ApiJson.write(HotRegionJson.toRow(all.get(0))));
         assertEquals(all.subList(1, 2), found(START, Long.MAX_VALUE));
         assertArrayEquals(content.toByteArray(), Files.readAllBytes(old));
     }

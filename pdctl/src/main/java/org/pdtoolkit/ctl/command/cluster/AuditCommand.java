@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.AuditApi.Entry;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -13,12 +16,13 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.timeline.AuditEvents;
 
 /** {@code audit}: shows and verifies pd-node's audit records. */
 public final class AuditCommand {
-    private static final String PATH = "/pd/api/v1/audit?limit=";
+
     private static final String EXAMPLE = "pdctl audit --limit 100";
     private static final String SHOW = "pdctl audit show 12";
     private static final int REQUEST_CHARS_MAX = 34;
@@ -61,7 +65,8 @@ public final class AuditCommand {
     }
 
     private static String fetch(Invocation call, String query) {
-        return ApiCommands.getPdNodeOnly(call, "audit records", PATH + query);
+        return ApiCommands.getPdNodeOnly(
+                call, "audit records", AuditApi.RECORDS.query("limit=" + query).path());
     }
 
     /** Like {@link #fetch}, but without a quorum returns the records that one member has. */
@@ -73,8 +78,11 @@ public final class AuditCommand {
                 throw failure;
             }
             try {
-                String path = PATH + query + "&serializable=true";
-                String body = call.failFastClient().getLocal("get the audit records", path).body();
+                Route<?> route = AuditApi.RECORDS.query("limit=" + query + "&serializable=true");
+                String body =
+                        call.failFastClient()
+                                .call(new Request("get the audit records", route).local())
+                                .body();
                 call.note("there is no PD leader, so the newest records may be missing");
                 return body + "\n";
             } catch (CtlException e) {
@@ -101,29 +109,24 @@ public final class AuditCommand {
 
     private static void show(Invocation call) {
         long number = call.arguments().isEmpty() ? 0 : positive(call.argument(0), SHOW);
-        List<?> found =
-                (List<?>)
-                        Json.parse(
-                                fetchEvenIfStale(
-                                        call, number == 0 ? "1" : "1&before=" + (number + 1)));
-        if (found.isEmpty()
-                || (number != 0
-                        && !Json.text(found.get(0), "number").equals(Long.toString(number)))) {
+        Object tree =
+                Json.parse(fetchEvenIfStale(call, number == 0 ? "1" : "1&before=" + (number + 1)));
+        List<Entry> found = AuditEvents.entries(tree);
+        if (found.isEmpty() || (number != 0 && found.getFirst().number() != number)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "audit record not found",
                     "'pdctl audit' lists the retained records");
         }
-        call.show(new TabularResponse(Json.pretty(found.get(0)), AuditCommand::details));
+        call.show(
+                new TabularResponse(
+                        Json.pretty(((List<?>) tree).getFirst()),
+                        json -> details(json, found.getFirst())));
     }
 
     private static void verify(Invocation call) {
-        List<?> all = (List<?>) Json.parse(fetch(call, Integer.toString(Integer.MAX_VALUE)));
-        List<String> broken =
-                all.stream()
-                        .filter(record -> !AuditEvents.intact(record))
-                        .map(record -> Json.text(record, "number"))
-                        .toList();
+        List<Entry> all = AuditEvents.entries(Json.parse(fetch(call, "" + Integer.MAX_VALUE)));
+        List<Entry> broken = all.stream().filter(record -> !record.intact()).toList();
         if (!broken.isEmpty()) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -132,7 +135,7 @@ public final class AuditCommand {
                             + all.size()
                             + " audit records do not match their hash; the newest mismatch is"
                             + " record "
-                            + broken.get(0),
+                            + broken.getFirst().number(),
                     "compare these records with the 'audit:' lines in the members' logs");
         }
         call.show(new WriteResults.Done("Intact records: " + all.size() + "."));
@@ -140,48 +143,53 @@ public final class AuditCommand {
 
     private static Table columns(Object records) {
         List<List<String>> rows = new ArrayList<>();
-        for (Object record : (List<?>) records) {
-            String request = AuditEvents.request(record);
+        for (Entry record : AuditEvents.entries(records)) {
+            String request = record.request();
             rows.add(
                     List.of(
-                            Json.text(record, "number"),
-                            Json.text(record, "time").replaceFirst("^.{5}(.{5})T(.{8}).*", "$1 $2"),
+                            Long.toString(record.number()),
+                            record.time().replaceFirst("^.{5}(.{5})T(.{8}).*", "$1 $2"),
                             who(record),
                             request.length() > REQUEST_CHARS_MAX
                                     ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
                                     : request,
-                            AuditEvents.intact(record) ? AuditEvents.result(record) : "ALTERED"));
+                            record.intact() ? AuditEvents.result(record) : "ALTERED"));
         }
         return new Table(List.of("NO", "TIME (UTC)", "WHO", "REQUEST", "RESULT"), rows);
     }
 
-    private static Table details(Object record) {
+    /** Lists every field of the JSON, also one that an edit has added. */
+    private static Table details(Object json, Entry record) {
         List<List<String>> rows = new ArrayList<>();
-        for (Object key : ((Map<?, ?>) record).keySet()) {
-            String name = key.toString();
-            if (name.equals("ranges")) {
-                Json.list(record, name)
-                        .forEach(range ->
-                                rows.add(
-                                        List.of(
-                                                "range",
-                                                "["
-                                                        + Json.text(range, "start_key")
-                                                        + ", "
-                                                        + Json.text(range, "end_key")
-                                                        + ")")));
-            } else if (Json.field(record, name) instanceof List<?> changes) {
-                changes.forEach(change -> rows.add(List.of("changed", AuditEvents.change(change))));
-            } else if (!name.equals("previous_hash") && !Json.text(record, name).isEmpty()) {
-                rows.add(List.of(name, Json.text(record, name)));
-            }
-        }
+        ((Map<?, ?>) json)
+                .forEach((name, value) -> {
+                    if (name.equals("ranges") && record.ranges() != null) {
+                        record.ranges()
+                                .forEach(one ->
+                                        rows.add(
+                                                List.of(
+                                                        "range",
+                                                        "["
+                                                                + one.startKey()
+                                                                + ", "
+                                                                + one.endKey()
+                                                                + ")")));
+                    } else if (value instanceof List<?>) {
+                        record.changes()
+                                .forEach(one ->
+                                        rows.add(List.of("changed", AuditEvents.change(one))));
+                    } else if (!name.equals("previous_hash")
+                            && value != null
+                            && !value.equals("")) {
+                        rows.add(List.of(name.toString(), value.toString()));
+                    }
+                });
         return new Table(List.of(), rows);
     }
 
     /** Prefers a TiDB server to a bare address, unless the name would not fit the column. */
-    private static String who(Object record) {
+    private static String who(Entry record) {
         String actor = AuditEvents.actor(record);
-        return actor.equals("TiDB " + Json.text(record, "tidb")) ? actor : AuditEvents.who(record);
+        return actor.equals("TiDB " + record.tidb()) ? actor : AuditEvents.who(record);
     }
 }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.OperatorText;
-import org.pdtoolkit.ctl.timeline.OperatorRecords;
 
 /**
  * Polls PD for finished operators and returns each operator only once. PD keeps finished operators
@@ -59,7 +59,9 @@ final class EndedOperators {
     private List<String> read(PdClient client) {
         List<String> all = new ArrayList<>();
         try {
-            String path = OperatorRecords.PATH + (latest == 0 ? "" : "?from=" + latest);
+            String path =
+                    SchedulingApi.FINISHED_OPERATORS.path()
+                            + (latest == 0 ? "" : "?from=" + latest);
             Object tree = client.json("get the finished operators", path);
             if (tree instanceof List<?> list) {
                 list.forEach(text -> all.add(String.valueOf(text)));

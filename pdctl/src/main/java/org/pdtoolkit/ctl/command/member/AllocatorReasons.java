@@ -39,7 +39,7 @@ final class AllocatorReasons {
     static List<String> why(String datacentre, String holder, List<TimelineEvent> events) {
         List<TimelineEvent> changes =
                 events.stream()
-                        .filter(event -> event.field("datacentre").equals(datacentre))
+                        .filter(event -> event.details().datacentre().equals(datacentre))
                         .toList();
         List<String> lines = new ArrayList<>();
         int last = changes.size() - 1;
@@ -61,7 +61,7 @@ final class AllocatorReasons {
     }
 
     private static boolean isElection(TimelineEvent event) {
-        return event.field("change").equals("allocator-elected");
+        return event.details().change().equals("allocator-elected");
     }
 
     private static String sentence(TimelineEvent event) {

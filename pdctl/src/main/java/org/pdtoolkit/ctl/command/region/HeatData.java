@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -36,8 +37,6 @@ record HeatData(
         List<Missing> missing,
         List<String> notes) {
     static final String INCOMPLETE = "some regions had not reported to the PD leader";
-
-    private static final String PATH = "/pd/api/v1/history/heat";
 
     /** The longest time for which the next sample can be outstanding. */
     private static final Duration PENDING_MAX = Duration.ofSeconds(75);
@@ -116,17 +115,17 @@ record HeatData(
             throw reads.get(0).failure();
         }
         List<HeatSample> samples = new ArrayList<>();
-        List<MemberRead<Object>> coverage = new ArrayList<>();
+        List<MemberRead<HistoryApi.Covered>> coverage = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         List<String> older = new ArrayList<>();
         for (MemberRead<HeatResponse> read : reads) {
-            Object json = read.ok() ? read.value().coverage() : null;
-            coverage.add(new MemberRead<>(read.member(), json, read.failure()));
+            HistoryApi.Covered covered = read.ok() ? read.value().coverage() : null;
+            coverage.add(new MemberRead<>(read.member(), covered, read.failure()));
             if (!read.ok()) {
                 notes.add(read.member() + " cannot be read: " + read.failure().getMessage());
                 continue;
             }
-            if (json == null) {
+            if (covered == null) {
                 older.add(read.member());
             }
             read.value().samples().stream()
@@ -148,7 +147,7 @@ record HeatData(
     private static HeatResponse readMember(
             PdClient client, TimeRange period, KeySpan keys, long stepMillis) {
         String query =
-                "?since=%s&until=%s&start_key=%s&end_key=%s&step=%s"
+                "since=%s&until=%s&start_key=%s&end_key=%s&step=%s"
                         .formatted(
                                 period.since().toEpochMilli(),
                                 period.until().toEpochMilli(),
@@ -158,7 +157,7 @@ record HeatData(
         HeatResponse[] response = new HeatResponse[1];
         try {
             client.read(
-                    new Request("get the load history", "GET", PATH + query, null).local(),
+                    new Request("get the load history", HistoryApi.HEAT.query(query)).local(),
                     body -> response[0] = HeatResponse.parse(body));
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE)) {

@@ -6,12 +6,12 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -137,35 +137,52 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
         return kind + " from " + gap.period().text(zone) + ": " + gap.reason() + ".";
     }
 
-    /** Returns the JSON output. Only the rows are a top-level list, so that CSV has a line each. */
-    Map<String, Object> tree() {
-        Map<String, Object> time = period(shown());
-        time.put("step_seconds", matrix.stepMillis() / 1_000);
-        time.put("columns", columnNames());
-        List<Object> missing = new ArrayList<>();
-        for (HeatData.Missing gap : data.missing()) {
-            Map<String, Object> item = period(gap.period());
-            item.put("reason", gap.reason());
-            missing.add(item);
-        }
-        time.put("missing", missing);
-        List<Object> rows = new ArrayList<>();
-        for (HeatMatrix.Row row : matrix.rows()) {
-            Map<String, Object> item = new LinkedHashMap<>();
-            item.put("start_key", hex(row.keys().start()));
-            item.put("end_key", hex(row.keys().end()));
-            item.put("label", label(row));
-            item.put("regions", row.regions());
-            item.put(
-                    "bytes_per_second",
-                    row.cells().stream().map(c -> c == HeatMatrix.MISSING ? null : c).toList());
-            rows.add(item);
-        }
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("by", by);
-        tree.put("time", time);
-        tree.put("rows", rows);
-        return tree;
+    /** The JSON output. Only the rows are a top-level list, so that CSV has a line each. */
+    private record Output(String by, TimeAxis time, List<OutputRow> rows) {}
+
+    private record TimeAxis(
+            String since,
+            String until,
+            long stepSeconds,
+            List<String> columns,
+            List<MissingPeriod> missing) {}
+
+    private record MissingPeriod(String since, String until, String reason) {}
+
+    /** A row of the JSON output, with null for a cell without data. */
+    record OutputRow(
+            String startKey,
+            String endKey,
+            String label,
+            long regions,
+            List<Object> bytesPerSecond) {}
+
+    Object tree() {
+        List<MissingPeriod> missing =
+                data.missing().stream()
+                        .map(gap ->
+                                new MissingPeriod(
+                                        Times.utc(gap.period().since()),
+                                        Times.utc(gap.period().until()),
+                                        gap.reason()))
+                        .toList();
+        TimeAxis time =
+                new TimeAxis(
+                        Times.utc(shown().since()),
+                        Times.utc(shown().until()),
+                        matrix.stepMillis() / 1_000,
+                        columnNames(),
+                        missing);
+        return Json.tree(new Output(by, time, matrix.rows().stream().map(this::output).toList()));
+    }
+
+    private OutputRow output(HeatMatrix.Row row) {
+        return new OutputRow(
+                hex(row.keys().start()),
+                hex(row.keys().end()),
+                label(row),
+                row.regions(),
+                row.cells().stream().<Object>map(c -> c == HeatMatrix.MISSING ? null : c).toList());
     }
 
     /** Returns the start of each column in ISO 8601. */
@@ -175,13 +192,6 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
             names.add(Times.utc(matrix.columnStart(column)));
         }
         return names;
-    }
-
-    private static Map<String, Object> period(TimeRange period) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("since", Times.utc(period.since()));
-        json.put("until", Times.utc(period.until()));
-        return json;
     }
 
     static String hex(Bytes key) {

@@ -6,13 +6,14 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.pdtoolkit.api.JsonNumber;
+import java.util.stream.Stream;
+import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.HistoryApi.HotHistory;
+import org.pdtoolkit.api.HistoryApi.HotQuery;
+import org.pdtoolkit.api.HistoryApi.HotRow;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -24,11 +25,9 @@ import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.MemberRead;
-import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.TimeParser;
@@ -41,22 +40,18 @@ import org.pdtoolkit.schedule.region.KeySpan;
 
 /** {@code hot history}: merges the hot regions that each member recorded as the leader. */
 final class HotHistoryCommand {
-    private static final String PATH = "/pd/api/v1/hotspot/regions/history";
-    private static final String ROWS = "history_hot_region";
+
     private static final String EXAMPLE = "pdctl hot history 2h";
 
-    /** Maps each filter, which is also a field of a row, to its field in PD's request. */
-    private static final Map<String, String> FILTERS =
-            new TreeMap<>(
-                    Map.of(
-                            "hot_region_type", "hot_region_type",
-                            "region_id", "region_ids",
-                            "store_id", "store_ids",
-                            "peer_id", "peer_ids",
-                            "is_leader", "is_leaders",
-                            "is_learner", "is_learners"));
-
-    private static final Set<String> BOOLEAN_FILTERS = Set.of("is_leaders", "is_learners");
+    /** The keys that a command line can filter by. */
+    private static final List<String> FILTERS =
+            List.of(
+                    "hot_region_type",
+                    "is_leader",
+                    "is_learner",
+                    "peer_id",
+                    "region_id",
+                    "store_id");
 
     private HotHistoryCommand() {}
 
@@ -85,41 +80,35 @@ final class HotHistoryCommand {
     private static void run(Invocation call) {
         List<String> words = call.arguments();
         int times = 0;
-        while (times < Math.min(2, words.size()) && !FILTERS.containsKey(words.get(times))) {
+        while (times < Math.min(2, words.size()) && !FILTERS.contains(words.get(times))) {
             times++;
         }
         TimeRange period = period(call, words.subList(0, times));
-        Map<String, Object> query = filters(words.subList(times, words.size()));
-        query.put("start_time", period.since().toEpochMilli());
-        query.put("end_time", period.until().toEpochMilli());
-        query.put("with_coverage", true);
-        Request request =
-                new Request("get the hot region history", "GET", PATH, Json.compact(query)).local();
+        HotQuery query = query(period, words.subList(times, words.size()));
         TableRanges table = TableOption.read(call);
         List<String> notes = new ArrayList<>();
-        Set<Object> distinct = new LinkedHashSet<>();
-        for (MemberRead<Object> read : read(call, request, period, notes)) {
-            distinct.addAll(Json.list(read.value(), ROWS));
-        }
-        List<Object> rows = new ArrayList<>(distinct);
-        // A debug bundle returns all its rows.
-        rows.removeIf(row -> !matches(row, query, period));
-        if (table != null) {
-            rows.removeIf(row ->
-                    !table.overlaps(
-                            new KeySpan(
-                                    RegionRuns.key(row, "start_key"),
-                                    RegionRuns.key(row, "end_key"))));
-        }
-        rows.sort(
-                Comparator.comparingLong((Object row) -> -JsonNumbers.unsigned(row, "update_time"))
-                        .thenComparingLong(row -> JsonNumbers.unsigned(row, "region_id")));
-        Map<String, Object> found = new TreeMap<>();
-        found.put(ROWS, rows.isEmpty() ? null : rows);
+        List<HotRow> rows =
+                read(call, query, period, notes).stream()
+                        .filter(MemberRead::ok)
+                        .flatMap(read -> read.value().historyHotRegion().stream())
+                        .distinct()
+                        // A debug bundle returns all its rows.
+                        .filter(query::matches)
+                        .filter(row ->
+                                table == null
+                                        || table.overlaps(
+                                                new KeySpan(
+                                                        HeatData.key(row.startKey()),
+                                                        HeatData.key(row.endKey()))))
+                        .sorted(
+                                Comparator.comparingLong((HotRow row) -> -row.updateTime())
+                                        .thenComparing(HotRow::regionId, Long::compareUnsigned))
+                        .toList();
         TimeParser parser = TimeOptions.parser(call);
         call.show(
                 new TabularResponse(
-                        Json.compact(found) + "\n", tree -> table(rows, parser, call.names())));
+                        Json.compact(HotHistory.of(rows)) + "\n",
+                        tree -> table(rows, parser, call.names())));
         notes.forEach(call::note);
         if (rows.isEmpty() && call.session().console().tty().out()) {
             call.note(
@@ -163,57 +152,58 @@ final class HotHistoryCommand {
                 : Instant.ofEpochMilli(millis);
     }
 
-    private static Map<String, Object> filters(List<String> words) {
-        Map<String, Object> query = new TreeMap<>();
-        BOOLEAN_FILTERS.forEach(field -> query.put(field, List.of(true, false)));
+    private static HotQuery query(TimeRange period, List<String> words) {
+        List<String> types = List.of();
+        List<Long> regions = List.of();
+        List<Long> stores = List.of();
+        List<Long> peers = List.of();
+        List<Boolean> leaders = HotQuery.BOTH;
+        List<Boolean> learners = HotQuery.BOTH;
         for (int i = 0; i < words.size(); i += 2) {
-            String field = FILTERS.get(words.get(i));
-            if (field == null || i + 1 == words.size()) {
+            String key = words.get(i);
+            if (!FILTERS.contains(key) || i + 1 == words.size()) {
                 throw CtlException.usage(
-                        field == null
-                                ? "'"
-                                        + words.get(i)
-                                        + "' is not a valid filter; expected one of "
-                                        + FILTERS.keySet()
-                                : "the value of " + words.get(i) + " is missing",
+                        FILTERS.contains(key)
+                                ? "the value of " + key + " is missing"
+                                : "'" + key + "' is not a valid filter; expected one of " + FILTERS,
                         "for example: " + EXAMPLE + " region_id 2");
             }
-            query.put(field, filter(field, words.get(i + 1)));
-        }
-        return query;
-    }
-
-    private static List<?> filter(String field, String value) {
-        if (field.equals("hot_region_type")) {
-            return List.of(value);
-        }
-        if (BOOLEAN_FILTERS.contains(field)) {
-            return List.of(Values.parseBoolean(value, EXAMPLE + " is_leader true"));
-        }
-        List<Object> ids = new ArrayList<>();
-        for (String id : value.split(",", -1)) {
-            String what = field.replace("_ids", " id");
-            ids.add(new JsonNumber(Ids.decimal(id, what, EXAMPLE + " region_id 1,2")));
-        }
-        return ids;
-    }
-
-    private static boolean matches(Object row, Map<String, Object> query, TimeRange period) {
-        Instant time = Instant.ofEpochMilli(JsonNumbers.unsigned(row, "update_time"));
-        for (Map.Entry<String, String> filter : FILTERS.entrySet()) {
-            Object value = Json.field(row, filter.getKey());
-            if (value != null
-                    && query.get(filter.getValue()) instanceof List<?> wanted
-                    && !wanted.contains(value)) {
-                return false;
+            String value = words.get(i + 1);
+            switch (key) {
+                case "region_id" -> regions = ids("region id", value);
+                case "store_id" -> stores = ids("store id", value);
+                case "peer_id" -> peers = ids("peer id", value);
+                case "is_leader" -> leaders = flag(value);
+                case "is_learner" -> learners = flag(value);
+                default -> types = List.of(value);
             }
         }
-        return period.contains(time) || time.equals(period.until());
+        return new HotQuery(
+                period.since().toEpochMilli(),
+                period.until().toEpochMilli(),
+                types,
+                regions,
+                stores,
+                peers,
+                leaders,
+                learners,
+                true);
+    }
+
+    private static List<Long> ids(String what, String list) {
+        return Stream.of(list.split(",", -1))
+                .map(id ->
+                        Long.parseUnsignedLong(Ids.decimal(id, what, EXAMPLE + " region_id 1,2")))
+                .toList();
+    }
+
+    private static List<Boolean> flag(String value) {
+        return List.of(Values.parseBoolean(value, EXAMPLE + " is_leader true"));
     }
 
     /** Asks every member, and adds a note for each missing period. */
-    private static List<MemberRead<Object>> read(
-            Invocation call, Request request, TimeRange period, List<String> notes) {
+    private static List<MemberRead<HotHistory>> read(
+            Invocation call, HotQuery query, TimeRange period, List<String> notes) {
         Timeline timeline;
         try {
             timeline = Timeline.open(call.client().connection());
@@ -222,15 +212,14 @@ final class HotHistoryCommand {
             notes.add("only the given addresses were asked: " + e.getMessage());
             return call.settings().endpoints().stream()
                     .map(at ->
-                            new MemberRead<>(
-                                    "", page(MemberClient.client(call, at), request), null))
+                            new MemberRead<>("", read(MemberClient.client(call, at), query), null))
                     .toList();
         }
-        List<MemberRead<Object>> reads = timeline.readMembers(client -> page(client, request));
+        List<MemberRead<HotHistory>> reads = timeline.readMembers(client -> read(client, query));
         if (!reads.isEmpty() && reads.stream().noneMatch(MemberRead::ok)) {
             throw reads.get(0).failure();
         }
-        if (reads.stream().allMatch(r -> !r.ok() || Json.field(r.value(), "periods") != null)) {
+        if (reads.stream().allMatch(r -> !r.ok() || r.value().hasCoverage())) {
             boolean terminal = call.session().console().tty().out();
             timeline.gaps(period, reads).stream()
                     .filter(gap -> gap.deservesNote(terminal))
@@ -238,7 +227,7 @@ final class HotHistoryCommand {
             return reads;
         }
         // An older server has hot regions, but does not report when it recorded them.
-        for (MemberRead<Object> read : reads) {
+        for (MemberRead<HotHistory> read : reads) {
             if (!read.ok()) {
                 notes.add(
                         "the hot regions of the periods in which "
@@ -250,20 +239,24 @@ final class HotHistoryCommand {
         return reads;
     }
 
-    private static Object page(PdClient client, Request request) {
-        return Json.parse(client.call(request).body());
+    /** Returns the rows that one member has. */
+    static HotHistory read(PdClient client, HotQuery query) {
+        Request request =
+                new Request(
+                        "get the hot region history", HistoryApi.HOT_REGIONS, Json.compact(query));
+        return Json.read(HistoryApi.HOT_REGIONS, client.call(request.local()).body());
     }
 
-    private static Table table(List<Object> peers, TimeParser parser, TableNames names) {
-        Map<List<String>, List<Object>> samples = new LinkedHashMap<>();
+    private static Table table(List<HotRow> peers, TimeParser parser, TableNames names) {
+        Map<List<String>, List<HotRow>> samples = new LinkedHashMap<>();
         ZoneId offset = parser.zone().getRules().getOffset(parser.now());
-        for (Object peer : peers) {
-            Instant time = Instant.ofEpochMilli(JsonNumbers.unsigned(peer, "update_time"));
+        for (HotRow peer : peers) {
+            Instant time = Instant.ofEpochMilli(peer.updateTime());
             List<String> sample =
                     List.of(
                             Times.local(time, offset),
-                            Json.text(peer, "region_id"),
-                            Json.text(peer, "hot_region_type"));
+                            Long.toUnsignedString(peer.regionId()),
+                            peer.hotRegionType());
             samples.computeIfAbsent(sample, key -> new ArrayList<>()).add(peer);
         }
         List<List<String>> rows = new ArrayList<>();
@@ -277,19 +270,15 @@ final class HotHistoryCommand {
     }
 
     /** Returns the stores of a region's hot peers, the highest rate, and the start key. */
-    private static List<String> cells(List<Object> peers, TableNames names) {
-        double bytes =
-                peers.stream()
-                        .mapToDouble(peer -> JsonNumbers.decimal(peer, "flow_bytes", 0))
-                        .max()
-                        .orElse(0);
+    private static List<String> cells(List<HotRow> peers, TableNames names) {
+        double bytes = peers.stream().mapToDouble(HotRow::flowBytes).max().orElse(0);
         String stores =
                 peers.stream()
-                        .map(peer -> JsonNumbers.unsigned(peer, "store_id"))
+                        .map(HotRow::storeId)
                         .distinct()
                         .sorted()
                         .map(Long::toUnsignedString)
                         .collect(Collectors.joining(","));
-        return List.of(stores, Sizes.text(bytes), names.key(Json.text(peers.get(0), "start_key")));
+        return List.of(stores, Sizes.text(bytes), names.key(peers.getFirst().startKey()));
     }
 }

@@ -192,7 +192,7 @@ final class HotMapCommand {
         @Override
         public Map<String, Object> extraColumns(Object record) {
             List<String> names = forFile().columnNames();
-            List<?> cells = Json.list(record, "bytes_per_second");
+            List<?> cells = Json.convert(HeatMap.OutputRow.class, record).bytesPerSecond();
             Map<String, Object> columns = new LinkedHashMap<>();
             for (int i = 0; i < cells.size(); i++) {
                 columns.put(names.get(i), cells.get(i));

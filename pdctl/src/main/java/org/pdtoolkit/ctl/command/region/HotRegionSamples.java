@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.HistoryApi.HotRow;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.units.GoDuration;
@@ -33,21 +34,12 @@ final class HotRegionSamples {
     /** Returns one sample for each write interval that has a hot region. */
     static List<HeatSample> read(PdClient client, TimeRange period) {
         long interval = Math.max(INTERVAL_MILLIS_MIN, writeIntervalMillis(client));
-        Map<String, Object> query = new TreeMap<>();
-        query.put("start_time", period.since().toEpochMilli());
-        query.put("end_time", period.until().toEpochMilli());
-        query.put("is_leaders", List.of(true, false));
-        query.put("is_learners", List.of(true, false));
-        Request request =
-                new Request(
-                        "get the hot region history",
-                        "GET",
-                        "/pd/api/v1/hotspot/regions/history",
-                        Json.compact(query));
-        Map<Long, List<Object>> byInterval = new TreeMap<>();
-        for (Object peer :
-                Json.list(Json.parse(client.call(request.local()).body()), "history_hot_region")) {
-            long since = JsonNumbers.unsigned(peer, "update_time") / interval * interval;
+        HistoryApi.HotQuery query =
+                HistoryApi.HotQuery.all(
+                        period.since().toEpochMilli(), period.until().toEpochMilli(), false);
+        Map<Long, List<HotRow>> byInterval = new TreeMap<>();
+        for (HotRow peer : HotHistoryCommand.read(client, query).historyHotRegion()) {
+            long since = peer.updateTime() / interval * interval;
             byInterval.computeIfAbsent(since, key -> new ArrayList<>()).add(peer);
         }
         List<HeatSample> samples = new ArrayList<>();
@@ -57,10 +49,9 @@ final class HotRegionSamples {
 
     private static long writeIntervalMillis(PdClient client) {
         try {
+            String body = client.call("get the settings", ConfigApi.SCHEDULE).body();
             return GoDuration.parseMillis(
-                    Json.text(
-                            client.json("get the settings", "/pd/api/v1/config/schedule"),
-                            "hot-regions-write-interval"));
+                    Json.read(HistoryApi.HotSettings.class, body).writeInterval());
         } catch (CtlException | IllegalArgumentException unknown) {
             // Without a leader the settings cannot be read, but the history can.
             Cancellation.check();
@@ -68,12 +59,12 @@ final class HotRegionSamples {
         }
     }
 
-    private static HeatSample sample(long since, long until, List<Object> peers) {
+    private static HeatSample sample(long since, long until, List<HotRow> peers) {
         // The write and read rate from each key on. Regions overlap if they split meanwhile.
         NavigableMap<Bytes, long[]> rates = new TreeMap<>(Map.of(Bytes.EMPTY, new long[2]));
-        for (Object peer : peers) {
-            String startHex = Json.text(peer, "start_key");
-            String endHex = Json.text(peer, "end_key");
+        for (HotRow peer : peers) {
+            String startHex = peer.startKey();
+            String endHex = peer.endKey();
             if (!isHex(startHex) || !isHex(endHex)) {
                 continue;
             }
@@ -81,8 +72,8 @@ final class HotRegionSamples {
             Bytes end = HeatData.key(endHex);
             rates.putIfAbsent(start, rates.floorEntry(start).getValue().clone());
             rates.putIfAbsent(end, rates.floorEntry(end).getValue().clone());
-            int kind = Json.text(peer, "hot_region_type").equals("read") ? 1 : 0;
-            long rate = Math.round(JsonNumbers.decimal(peer, "flow_bytes", 0));
+            int kind = peer.hotRegionType().equals("read") ? 1 : 0;
+            long rate = Math.round(peer.flowBytes());
             for (Map.Entry<Bytes, long[]> range : rates.tailMap(start).entrySet()) {
                 if (!end.isEmpty() && range.getKey().compareTo(end) >= 0) {
                     break;

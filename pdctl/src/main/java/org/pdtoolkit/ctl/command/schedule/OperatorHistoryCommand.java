@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
@@ -66,7 +67,8 @@ final class OperatorHistoryCommand {
                             : parser.parse("SINCE", typed);
         }
         String path =
-                OperatorRecords.PATH + (typed == null ? "" : "?from=" + since.getEpochSecond());
+                SchedulingApi.FINISHED_OPERATORS.path()
+                        + (typed == null ? "" : "?from=" + since.getEpochSecond());
         String body = "[]";
         CtlException failure = null;
         try {

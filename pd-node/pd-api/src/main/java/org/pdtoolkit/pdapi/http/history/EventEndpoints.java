@@ -1,11 +1,9 @@
 package org.pdtoolkit.pdapi.http.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -108,7 +106,7 @@ public final class EventEndpoints implements HttpEndpoints {
         return queries.submit(() -> {
             EventQuery.Page page =
                     query.run(history, replicated ? history.replicated() : List.of());
-            return HttpResponses.json(json -> write(json, page));
+            return HttpResponses.ok(response(page));
         });
     }
 
@@ -152,55 +150,37 @@ public final class EventEndpoints implements HttpEndpoints {
         return Bytes.wrap(HEX.parseHex(hex));
     }
 
-    private void write(JsonGenerator json, EventQuery.Page page) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("member", member);
-        json.writeNumberField("now", wallMillis.getAsLong());
-        json.writeArrayFieldStart("events");
+    private HistoryApi.EventPage response(EventQuery.Page page) {
+        List<HistoryApi.Event> events = new ArrayList<>();
         for (int i = 0; i < page.events().size(); i++) {
             String recorder = page.recorders().get(i);
-            write(json, recorder.isEmpty() ? member : recorder, page.events().get(i));
+            events.add(event(recorder.isEmpty() ? member : recorder, page.events().get(i)));
         }
-        json.writeEndArray();
-        json.writeStringField("next", page.next() == null ? "" : page.next().format());
-        CoverageJson.writeFields(json, page.coverage());
-        json.writeEndObject();
+        return new HistoryApi.EventPage(
+                member,
+                wallMillis.getAsLong(),
+                events,
+                page.next() == null ? "" : page.next().format(),
+                page.coverage().apiPeriods(),
+                page.coverage().apiGaps());
     }
 
-    private static void write(JsonGenerator json, String recorder, HistoryEvent event)
-            throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("time", event.timeMillis());
-        json.writeStringField("member", recorder);
-        json.writeStringField("kind", event.kind().label());
-        json.writeStringField("text", event.text());
-        json.writeNumberField("count", event.count());
-        writeIds(json, "region_ids", event.regionIds());
-        writeIds(json, "store_ids", event.storeIds());
-        json.writeArrayFieldStart("ranges");
-        for (HistoryEvent.Range range : event.ranges()) {
-            json.writeStartObject();
-            json.writeFieldName("region_id");
-            json.writeNumber(Long.toUnsignedString(range.regionId()));
-            json.writeStringField("start_key", HEX.formatHex(range.startKey().toArray()));
-            json.writeStringField("end_key", HEX.formatHex(range.endKey().toArray()));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeObjectFieldStart("fields");
-        for (Map.Entry<String, String> field : event.fields().entrySet()) {
-            json.writeStringField(field.getKey(), field.getValue());
-        }
-        json.writeEndObject();
-        json.writeEndObject();
-    }
-
-    private static void writeIds(JsonGenerator json, String name, List<Long> ids)
-            throws IOException {
-        json.writeArrayFieldStart(name);
-        for (long id : ids) {
-            json.writeNumber(Long.toUnsignedString(id));
-        }
-        json.writeEndArray();
+    private static HistoryApi.Event event(String recorder, HistoryEvent event) {
+        return new HistoryApi.Event(
+                event.timeMillis(),
+                recorder,
+                event.kind().label(),
+                event.text(),
+                event.count(),
+                event.regionIds(),
+                event.storeIds(),
+                event.ranges().stream()
+                        .map(range ->
+                                new HistoryApi.EventRange(
+                                        range.regionId(),
+                                        HEX.formatHex(range.startKey().toArray()),
+                                        HEX.formatHex(range.endKey().toArray())))
+                        .toList(),
+                event.fields());
     }
 }

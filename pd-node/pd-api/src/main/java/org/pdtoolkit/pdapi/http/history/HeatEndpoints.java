@@ -1,13 +1,13 @@
 package org.pdtoolkit.pdapi.http.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.heat.HeatHistory;
@@ -75,7 +75,9 @@ public final class HeatEndpoints implements HttpEndpoints {
         return queries.submit(() -> {
             HeatHistory.Result result = history.read(since, until, keys, step);
             return HttpReply.of(
-                    200, HttpResponses.JSON, GoJson.compact(json -> write(json, result)));
+                    200,
+                    HttpResponses.JSON,
+                    GoJson.compact(json -> ApiJson.write(response(result), json)));
         });
     }
 
@@ -91,38 +93,33 @@ public final class HeatEndpoints implements HttpEndpoints {
         return given.value(name, "a key in hex", hex -> Bytes.wrap(HEX.parseHex(hex)), Bytes.EMPTY);
     }
 
-    private void write(JsonGenerator json, HeatHistory.Result result) throws IOException {
-        Map<Bytes, Integer> indexes = new HashMap<>();
-        json.writeStartObject();
-        json.writeStringField("member", member);
-        json.writeNumberField("now", wallMillis.getAsLong());
-        json.writeArrayFieldStart("keys");
+    private HistoryApi.Heat response(HeatHistory.Result result) {
+        Map<Bytes, Long> indexes = new HashMap<>();
+        List<String> keys = new ArrayList<>();
         for (Bytes key : Overlay.keys(result.samples())) {
-            indexes.put(key, indexes.size());
-            json.writeString(HEX.formatHex(key.toArray()));
+            indexes.put(key, (long) keys.size());
+            keys.add(HEX.formatHex(key.toArray()));
         }
-        json.writeEndArray();
-        json.writeArrayFieldStart("samples");
+        List<HistoryApi.Sample> samples = new ArrayList<>();
         for (HeatSample sample : result.samples()) {
-            json.writeStartObject();
-            json.writeNumberField("since", sample.since());
-            json.writeNumberField("until", sample.until());
-            json.writeArrayFieldStart("ranges");
+            List<List<Long>> ranges = new ArrayList<>();
             for (HeatRange range : sample.ranges()) {
-                long[] fields = {
-                    indexes.get(range.start()),
-                    range.regions(),
-                    range.write(),
-                    range.read(),
-                    range.complete() ? 1 : 0
-                };
-                json.writeArray(fields, 0, fields.length);
+                ranges.add(
+                        List.of(
+                                indexes.get(range.start()),
+                                range.regions(),
+                                range.write(),
+                                range.read(),
+                                range.complete() ? 1L : 0L));
             }
-            json.writeEndArray();
-            json.writeEndObject();
+            samples.add(new HistoryApi.Sample(sample.since(), sample.until(), ranges));
         }
-        json.writeEndArray();
-        CoverageJson.writeFields(json, result.coverage());
-        json.writeEndObject();
+        return new HistoryApi.Heat(
+                member,
+                wallMillis.getAsLong(),
+                keys,
+                samples,
+                result.coverage().apiPeriods(),
+                result.coverage().apiGaps());
     }
 }

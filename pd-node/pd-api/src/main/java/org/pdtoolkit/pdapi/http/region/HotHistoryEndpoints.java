@@ -1,9 +1,6 @@
 package org.pdtoolkit.pdapi.http.region;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -14,7 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.cluster.history.Coverage;
 import org.pdtoolkit.cluster.region.HotRegionEntry;
 import org.pdtoolkit.cluster.region.HotRegionJson;
 import org.pdtoolkit.cluster.region.HotRegionStorage;
@@ -22,7 +21,6 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadRequestException;
-import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.JsonBody;
@@ -30,7 +28,6 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.V2Api;
-import org.pdtoolkit.pdapi.http.history.CoverageJson;
 import org.pdtoolkit.placement.PdCluster;
 
 /**
@@ -109,38 +106,28 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
     /** Returns one page in PD's indented form, and streams a longer result. */
     private HttpReply reply(Entries entries, boolean withCoverage) {
         HotRegionStorage.Page first = entries.page;
-        GoJson.Content coverage =
-                json -> {
-                    if (withCoverage) {
-                        json.writeNumberField("now", wallMillis.getAsLong());
-                        CoverageJson.writeFields(json, first.coverage());
-                    }
-                };
+        Coverage coverage = withCoverage ? first.coverage() : null;
         if (first.next().isEmpty()) {
-            List<?> rows = first.entries().stream().map(HotRegionJson::toJson).toList();
-            return HttpResponses.json(json -> write(json, coverage, rows.isEmpty() ? null : rows));
+            List<HistoryApi.HotRow> rows =
+                    first.entries().stream().map(HotRegionJson::toRow).toList();
+            return HttpResponses.ok(response(coverage, rows.isEmpty() ? null : rows));
         }
-        String empty =
-                new String(
-                        GoJson.compact(json -> write(json, coverage, List.of())),
-                        StandardCharsets.UTF_8);
+        String empty = ApiJson.write(response(coverage, List.of()));
         return HttpReply.streamed(
                 200,
                 List.of(new HttpField("Content-Type", "application/json; charset=UTF-8")),
                 new JsonListPublisher<>(
                         empty.substring(0, empty.lastIndexOf(']')),
                         entries,
-                        (json, entry) -> GoJson.value(json, HotRegionJson.toJson(entry)),
+                        (json, entry) -> ApiJson.write(HotRegionJson.toRow(entry), json),
                         queries.executor()));
     }
 
-    private static void write(JsonGenerator json, GoJson.Content coverage, List<?> rows)
-            throws IOException {
-        json.writeStartObject();
-        coverage.write(json);
-        json.writeFieldName("history_hot_region");
-        GoJson.value(json, rows);
-        json.writeEndObject();
+    private HistoryApi.HotHistory response(Coverage coverage, List<HistoryApi.HotRow> rows) {
+        return coverage == null
+                ? new HistoryApi.HotHistory(0, null, null, rows)
+                : new HistoryApi.HotHistory(
+                        wallMillis.getAsLong(), coverage.apiPeriods(), coverage.apiGaps(), rows);
     }
 
     /** Iterates over the result with one page in memory. Blocks on the disk. */
