@@ -31,7 +31,7 @@ public final class AdminApi {
     public static final Route<Object> SET_BASE_ID = Route.of("POST", V1 + "admin/base-alloc-id");
     public static final Route<Object> RESET_TS = Route.of("POST", V1 + "admin/reset-ts");
     public static final Route<Object> REMOVE_FAILED_STORES =
-            Route.of("POST", V1 + "admin/unsafe/remove-failed-stores");
+            Route.of("POST", V1 + "admin/unsafe/remove-failed-stores").taking(FailedStores.class);
     public static final Route<Object> ABORT_RECOVERY =
             Route.of("POST", V1 + "admin/unsafe/remove-failed-stores/abort");
     public static final Route<List<RecoveryStage>> RECOVERY =
@@ -73,6 +73,13 @@ public final class AdminApi {
             long droppedLines,
             long droppedAuditRecords,
             @Nullable Instant lastDropTime) {}
+
+    /** The stores that unsafe recovery removes, and its time limits in seconds. */
+    public record FailedStores(
+            @Omitted @Unsigned List<Long> stores,
+            @Named("auto-detect") @Omitted boolean autoDetect,
+            @Omitted double timeout,
+            @Named("plan-execution-timeout") @Omitted double planExecutionTimeout) {}
 
     /** Whether a restore is in progress. */
     public record Marker(boolean marked) {}

@@ -4,6 +4,7 @@ import static org.pdtoolkit.api.Route.V1;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The settings of the cluster. */
 public final class ConfigApi {
@@ -32,7 +33,7 @@ public final class ConfigApi {
     public static final Route<ReplicationMode> REPLICATION_MODE =
             Route.of("GET", V1 + "config/replication-mode").returning(ReplicationMode.class);
     public static final Route<Object> SET_REPLICATION_MODE =
-            Route.of("POST", V1 + "config/replication-mode").taking(ReplicationMode.class);
+            Route.of("POST", V1 + "config/replication-mode").taking(ModeChange.class);
 
     private ConfigApi() {}
 
@@ -107,6 +108,30 @@ public final class ConfigApi {
     public record ReplicationMode(
             @Named("replication-mode") String replicationMode,
             @Named("dr-auto-sync") Sites drAutoSync) {}
+
+    /** A change of {@link ReplicationMode}. An absent field keeps its value. */
+    public record ModeChange(
+            @Named("replication-mode") @Nullable String replicationMode,
+            @Named("dr-auto-sync") @Nullable SitesChange drAutoSync) {
+        public ReplicationMode applyTo(ReplicationMode old) {
+            return new ReplicationMode(
+                    Objects.requireNonNullElse(replicationMode, old.replicationMode),
+                    drAutoSync == null ? old.drAutoSync : drAutoSync.applyTo(old.drAutoSync));
+        }
+    }
+
+    /** A change of {@link Sites}. An absent field keeps its value. */
+    public record SitesChange(
+            @Named("label-key") @Nullable String labelKey,
+            @Nullable String primary,
+            @Nullable String dr) {
+        Sites applyTo(Sites old) {
+            return new Sites(
+                    Objects.requireNonNullElse(labelKey, old.labelKey),
+                    Objects.requireNonNullElse(primary, old.primary),
+                    Objects.requireNonNullElse(dr, old.dr));
+        }
+    }
 
     /** The label that names a store's site, and its values for the two sites. */
     public record Sites(@Named("label-key") String labelKey, String primary, String dr) {}

@@ -28,7 +28,8 @@ public final class RegionApi {
             Route.of("GET", V1 + "regions/check/hist-size");
     public static final Route<Object> KEYS_HISTOGRAM =
             Route.of("GET", V1 + "regions/check/hist-keys");
-    public static final Route<Object> HOLES = Route.of("GET", V1 + "regions/range-holes");
+    public static final Route<List<Object>> HOLES =
+            Route.of("GET", V1 + "regions/range-holes").listing(Object.class);
     public static final Route<Repairs> REPAIRS =
             Route.of("GET", V1 + "regions/repairs").returning(Repairs.class);
     public static final Route<String> REPLICATED =

@@ -13,7 +13,8 @@ public final class RuleApi {
     public static final Route<List<PlacementRule>> RULES =
             Route.of("GET", V1 + "config/rules").listing(PlacementRule.class);
     public static final Route<Object> SET_RULES = Route.of("POST", V1 + "config/rules");
-    public static final Route<Object> BATCH = Route.of("POST", V1 + "config/rules/batch");
+    public static final Route<Object> BATCH =
+            Route.of("POST", V1 + "config/rules/batch").taking(RuleEdit[].class);
     public static final Route<List<PlacementRule>> RULES_OF_GROUP =
             Route.of("GET", V1 + "config/rules/group/{group}").listing(PlacementRule.class);
     public static final Route<List<PlacementRule>> RULES_OF_REGION =
@@ -25,7 +26,7 @@ public final class RuleApi {
     public static final Route<PlacementRule> RULE =
             Route.of("GET", V1 + "config/rule/{group}/{id}").returning(PlacementRule.class);
     public static final Route<Object> SET_RULE =
-            Route.of("POST", V1 + "config/rule").taking(PlacementRule.class);
+            Route.of("POST", V1 + "config/rule").taking(RuleEdit.class);
     public static final Route<Object> DELETE_RULE =
             Route.of("DELETE", V1 + "config/rule/{group}/{id}");
     public static final Route<List<Group>> GROUPS =
@@ -38,11 +39,12 @@ public final class RuleApi {
             Route.of("DELETE", V1 + "config/rule_group/{id}");
     public static final Route<List<Bundle>> BUNDLES =
             Route.of("GET", V1 + "config/placement-rule").listing(Bundle.class);
-    public static final Route<Object> SET_BUNDLES = Route.of("POST", V1 + "config/placement-rule");
+    public static final Route<Object> SET_BUNDLES =
+            Route.of("POST", V1 + "config/placement-rule").taking(BundleEdit[].class);
     public static final Route<Bundle> BUNDLE =
             Route.of("GET", V1 + "config/placement-rule/{group}").returning(Bundle.class);
     public static final Route<Object> SET_BUNDLE =
-            Route.of("POST", V1 + "config/placement-rule/{group}").taking(Bundle.class);
+            Route.of("POST", V1 + "config/placement-rule/{group}").taking(BundleEdit.class);
     public static final Route<Object> DELETE_BUNDLE =
             Route.of("DELETE", V1 + "config/placement-rule/{group}");
     public static final Route<List<RegionLabelRule>> LABEL_RULES =
@@ -120,6 +122,54 @@ public final class RuleApi {
                     0);
         }
     }
+
+    /**
+     * A rule in a request, where any field may be absent and the server validates the values.
+     *
+     * @param action in a batch, {@code add} or {@code del}
+     */
+    public record RuleEdit(
+            @Omitted String action,
+            @Omitted boolean deleteByIdPrefix,
+            @Omitted String groupId,
+            @Omitted String id,
+            @Omitted long index,
+            @Omitted boolean override,
+            @Omitted String startKey,
+            @Omitted String endKey,
+            @Omitted String role,
+            @Omitted boolean isWitness,
+            @Omitted long count,
+            @Omitted List<Constraint> labelConstraints,
+            @Omitted List<String> locationLabels,
+            @Omitted String isolationLevel) {
+        /** Returns the rule in the scheduler's type. {@code group} applies if it names none. */
+        public RuleInput input(String group) {
+            return new PlacementRule(
+                            groupId.isEmpty() ? group : groupId,
+                            id,
+                            index,
+                            override,
+                            startKey,
+                            endKey,
+                            role,
+                            isWitness,
+                            count,
+                            labelConstraints,
+                            locationLabels,
+                            isolationLevel,
+                            0,
+                            0)
+                    .input();
+        }
+    }
+
+    /** A rule group with its rules in a request, where any field may be absent. */
+    public record BundleEdit(
+            @Omitted String groupId,
+            @Omitted long groupIndex,
+            @Omitted boolean groupOverride,
+            @Omitted List<RuleEdit> rules) {}
 
     /** A condition on the labels of the stores that may hold a rule's peers. */
     public record Constraint(

@@ -20,13 +20,15 @@ public final class StoreApi {
     public static final Route<Object> SET_LABELS = Route.of("POST", V1 + "store/{id}/label");
     public static final Route<Object> DELETE_LABEL = Route.of("DELETE", V1 + "store/{id}/label");
     public static final Route<Object> SET_WEIGHT = Route.of("POST", V1 + "store/{id}/weight");
-    public static final Route<Object> SET_LIMIT = Route.of("POST", V1 + "store/{id}/limit");
+    public static final Route<Object> SET_LIMIT =
+            Route.of("POST", V1 + "store/{id}/limit").taking(LimitChange.class);
     public static final Route<Object> TREND = Route.of("GET", V1 + "trend");
     public static final Route<Object> SCENES = Route.of("GET", V1 + "stores/limit/scene");
     public static final Route<Object> SET_SCENES = Route.of("POST", V1 + "stores/limit/scene");
     public static final Route<Map<String, Limit>> LIMITS =
             Route.of("GET", V1 + "stores/limit").mapping(Limit.class);
-    public static final Route<Object> SET_LIMITS = Route.of("POST", V1 + "stores/limit");
+    public static final Route<Object> SET_LIMITS =
+            Route.of("POST", V1 + "stores/limit").taking(LimitChange.class);
     public static final Route<Object> REMOVE_TOMBSTONES =
             Route.of("DELETE", V1 + "stores/remove-tombstone");
     public static final Route<List<Label>> LABELS =
@@ -144,6 +146,15 @@ public final class StoreApi {
             double progress,
             double currentSpeed,
             double leftSeconds) {}
+
+    /**
+     * A new store limit, in peers per minute.
+     *
+     * @param type {@code add-peer} or {@code remove-peer}; empty for both
+     * @param labels for {@link #SET_LIMITS}, selects the stores that have one of them
+     */
+    public record LimitChange(
+            double rate, @Omitted String type, @Nullable Map<String, String> labels) {}
 
     /** How many peers a store may gain and lose per minute. */
     public record Limit(

@@ -1,22 +1,22 @@
 package org.pdtoolkit.ctl.preview;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.DryRunApi.Regions;
+import org.pdtoolkit.api.DryRunApi.Report;
+import org.pdtoolkit.api.DryRunApi.Validation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.schedule.forecast.AffectedRegions;
+import org.pdtoolkit.schedule.forecast.Outcome;
 
 /**
  * The predicted effect of a command's write requests: the server's dry run, and a forecast of the
@@ -33,15 +33,13 @@ public final class ChangePreview {
     /** Each line of a script repeats the earlier requests, so their number is bounded. */
     private static final int EARLIER_MAX = 200;
 
-    private static final String FORECAST = "forecast";
-
     private final List<Effect> changes = new ArrayList<>();
     private final List<String> unchecked = new ArrayList<>();
     private final List<String> tables = new ArrayList<>();
     private boolean validated;
 
-    /** The JSON object with the regions, the warnings and the forecast. */
-    private Object outcome;
+    /** The regions, the warnings and the forecast. */
+    private Report outcome = reportOf(Outcome.NONE);
 
     private int earlierCount;
 
@@ -84,7 +82,7 @@ public final class ChangePreview {
         boolean tooMany = related && assumed.size() > EARLIER_MAX;
         List<Request> earlier = related && !tooMany ? List.copyOf(assumed) : List.of();
 
-        Object report = client.validate(earlier, writes);
+        Validation report = client.validate(earlier, writes);
         ChangePreview preview = report == null ? unvalidated() : new ChangePreview();
         preview.earlierCount = earlier.size();
         if (tooMany) {
@@ -92,7 +90,7 @@ public final class ChangePreview {
                     "the effect of the script's earlier changes, which are more than "
                             + EARLIER_MAX);
         }
-        boolean complete = report instanceof Map<?, ?> fields && fields.containsKey(FORECAST);
+        boolean complete = report != null && report.complete();
         if (report == null) {
             preview.changes.addAll(predicted.get());
         } else {
@@ -107,12 +105,12 @@ public final class ChangePreview {
                                 + " against the current state");
             }
             preview.validated = true;
-            preview.outcome = report;
+            preview.outcome = report.report();
         }
         if (!complete && isSlow(writes)) {
             preview.forecastLocally(progress, client, earlier, writes);
         }
-        Json.list(preview.outcome, "unchecked").forEach(one -> preview.unchecked.add("" + one));
+        preview.unchecked.addAll(preview.outcome.unchecked());
         if (related && !(preview.validated && preview.changes.isEmpty())) {
             assumed.addAll(writes);
         }
@@ -125,16 +123,19 @@ public final class ChangePreview {
     }
 
     private static boolean recovers(Request request) {
-        return request.path().equals(API + "admin/unsafe/remove-failed-stores");
+        return request.is(AdminApi.REMOVE_FAILED_STORES);
     }
 
-    private void addChanges(Object report) {
-        for (Object one : Json.list(report, "changes")) {
-            changes.add(
-                    new Effect(
-                            Json.text(one, "name"),
-                            Json.field(one, "before"),
-                            Json.field(one, "after")));
+    private static Report reportOf(Outcome outcome) {
+        return Report.of(200, "", List.of(), outcome);
+    }
+
+    private void addChanges(Validation validation) {
+        if (validation != null) {
+            validation
+                    .report()
+                    .changes()
+                    .forEach(one -> changes.add(new Effect(one.name(), one.before(), one.after())));
         }
     }
 
@@ -148,8 +149,11 @@ public final class ChangePreview {
             Request first = writes.get(0);
             List<Request> relevant =
                     writes.stream().filter(PlacementRequests::affectsForecast).toList();
-            Object tree = recovers(first) ? local.ofRecovery(first) : local.of(earlier, relevant);
-            outcome = Json.parse(Json.compact(tree));
+            outcome =
+                    reportOf(
+                            recovers(first)
+                                    ? local.ofRecovery(first)
+                                    : local.of(earlier, relevant));
         } catch (LocalForecast.Rejected e) {
             throw e.error;
         } catch (CtlException e) {
@@ -160,8 +164,8 @@ public final class ChangePreview {
 
     /** Adds the tables that an unsafe recovery would affect to {@link #lines}. */
     public void nameTables(PdClient client, Request write, TableNames names) {
-        for (Object regions : recovers(write) ? Json.list(outcome, "regions") : List.of()) {
-            boolean lost = Json.text(regions, "action").equals("lose-data");
+        for (Regions regions : recovers(write) ? outcome.regions() : List.<Regions>of()) {
+            boolean lost = regions.action().equals("lose-data");
             AffectedRegions.Action action =
                     lost ? AffectedRegions.Action.LOSE_DATA : AffectedRegions.Action.RECOVER;
             try {
@@ -199,7 +203,7 @@ public final class ChangePreview {
 
     /** Returns whether the forecast has found that the change cannot finish. */
     public boolean blocked() {
-        return Json.text(Json.field(outcome, FORECAST), "verdict").equals("blocked");
+        return outcome.forecast() != null && outcome.forecast().verdict().equals("blocked");
     }
 
     /** Returns the forecast and its warnings as lines of text; empty if no region is affected. */
@@ -209,15 +213,8 @@ public final class ChangePreview {
         return lines;
     }
 
-    /** Returns the JSON fields for the forecast. */
-    public Map<String, Object> tree() {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("regions", Json.list(outcome, "regions"));
-        tree.put("warnings", Json.list(outcome, "warnings"));
-        tree.put("unchecked", unchecked);
-        if (Json.field(outcome, FORECAST) != null) {
-            tree.put(FORECAST, Json.field(outcome, FORECAST));
-        }
-        return tree;
+    /** Returns the regions, the warnings and the forecast. */
+    public Report outcome() {
+        return outcome;
     }
 }

@@ -1,23 +1,28 @@
 package org.pdtoolkit.ctl.preview;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.RuleApi.BundleEdit;
+import org.pdtoolkit.api.RuleApi.RuleEdit;
+import org.pdtoolkit.api.StoreApi;
+import org.pdtoolkit.api.StoreApi.LimitChange;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
-import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -45,48 +50,59 @@ public final class ClusterModel {
             Map.of("add-peer", Change.ADD_PEER, "remove-peer", Change.REMOVE_PEER);
 
     final Cluster cluster = new Cluster(() -> PeerIds.NONE, new SplittableRandom(0));
+    final ConfigApi.Config config;
+    private ConfigApi.ReplicationMode mode;
 
     /**
      * Builds the model from PD's responses.
      *
-     * @param bundles null if placement rules are disabled
+     * @param config the parsed response of {@link ConfigApi#ALL}
+     * @param bundles called only if placement rules are enabled
      */
-    ClusterModel(StoreLiveness stores, Object config, List<?> bundles, Object limits) {
-        for (String section : List.of("schedule", "replication")) {
-            settings(Json.field(config, section));
-        }
-        set(Setting.CLUSTER_VERSION, Json.text(config, "cluster-version"));
-        List<String> rejecting = new ArrayList<>();
-        for (Object label : Json.list(Json.field(config, "label-property"), "reject-leader")) {
-            rejecting.add(Json.text(label, "key") + "=" + Json.text(label, "value"));
-        }
+    ClusterModel(
+            StoreLiveness stores,
+            Object config,
+            Supplier<List<RuleApi.Bundle>> bundles,
+            Map<String, StoreApi.Limit> limits) {
+        this.config = Json.convert(ConfigApi.Config.class, config);
+        mode = this.config.replicationMode();
+        Map<String, Object> values = ClusterConfig.settings(config);
+        values.keySet().removeIf(name -> !name.matches("(schedule|replication)\\..*"));
+        settings(values);
+        set(Setting.CLUSTER_VERSION, this.config.clusterVersion());
+        List<String> rejecting =
+                Objects.requireNonNullElse(
+                                this.config.labelProperty().get("reject-leader"),
+                                List.<StoreApi.Label>of())
+                        .stream()
+                        .map(one -> one.key() + "=" + one.value())
+                        .toList();
         cluster.settings(cluster.settings().with(Setting.REJECT_LEADER_LABELS, rejecting));
-        stores.stores().values().forEach(store -> addStore(store, limits));
-        if (bundles != null) {
+        stores.stores().values().forEach(store -> addStore(store, limits.get(store.idText())));
+        if (this.config.replication().enablePlacementRules()) {
             Map<Rule.Key, Rule> rules = new HashMap<>();
             Map<String, RuleGroup> groups = new HashMap<>();
             rules.put(RuleSet.DEFAULT_RULE, null);
-            for (Object bundle : bundles) {
-                RuleGroup group = group(bundle);
-                groups.put(group.id(), group);
-                for (Object json : Json.list(bundle, "rules")) {
-                    Rule rule = RuleJson.input(group.id(), json).stored();
-                    rules.put(rule.key(), rule);
-                }
+            for (RuleApi.Bundle one : bundles.get()) {
+                groups.put(
+                        one.groupId(),
+                        new RuleGroup(one.groupId(), one.groupIndex(), one.groupOverride()));
+                one.rules().stream()
+                        .map(rule -> rule.input().stored())
+                        .forEach(rule -> rules.put(rule.key(), rule));
             }
             cluster.rules(cluster.rules().with(rules, groups));
         }
     }
 
-    private void addStore(StoreStatus status, Object limits) {
+    private void addStore(StoreStatus status, StoreApi.Limit limit) {
         Store store = new Store(status.info());
         store.weights(status.figure("leader_weight", 1), status.figure("region_weight", 1));
         cluster.stores().put(store);
-        Object own = Json.field(limits, Long.toUnsignedString(store.id()));
-        LIMITS.forEach((type, change) -> {
-            double usual = cluster.limits().rate(store.id(), change);
-            cluster.limits().rate(store.id(), change, JsonNumbers.decimal(own, type, usual));
-        });
+        if (limit != null) {
+            LIMITS.forEach(
+                    (type, change) -> cluster.limits().rate(store.id(), change, limit.rate(type)));
+        }
     }
 
     /** Applies the settings in a JSON object, whose names may lack their section. */
@@ -121,33 +137,25 @@ public final class ClusterModel {
      * @throws RuntimeException if a value or a rule is invalid
      */
     void apply(Request request) {
-        String[] target = request.path().substring(API.length()).split("\\?", 2);
-        List<String> path = List.of(target[0].split("/", -1));
-        String query = target.length > 1 ? target[1] : "";
-        Object body = request.body() == null ? null : Json.parse(request.body());
-        boolean delete = request.method().equals("DELETE");
-        if (path.get(0).equals("stores")) {
+        String path = request.path();
+        String query = path.replaceFirst("^[^?]*\\??", "");
+        String body = request.body() == null ? "null" : request.body();
+        if (request.is(StoreApi.SET_LIMITS)) {
+            LimitChange limit = ApiJson.read(LimitChange.class, body);
             cluster.stores().all().stream()
-                    .filter(store -> hasLabels(store, Json.field(body, "labels")))
-                    .forEach(store -> limit(store, body));
-        } else if (path.get(0).equals("store")) {
-            changeStore(store(path.get(1)), path.size() > 2 ? path.get(2) : "", query, body);
-        } else if (path.contains("replication-mode") && path.size() == 2) {
-            cluster.replication(ReplicationStatus.configured(cluster.replication(), body));
-        } else if (path.size() == 1 || List.of("replicate", "schedule").contains(path.get(1))) {
-            settings(body);
+                    .filter(store -> hasLabels(store, limit.labels()))
+                    .forEach(store -> limit(store, limit));
+        } else if (path.startsWith(StoreApi.STORE.prefix())) {
+            changeStore(store(StoreApi.STORE.values(path).getFirst()), request, query, body);
+        } else if (request.is(ConfigApi.SET_REPLICATION_MODE)) {
+            mode = ApiJson.read(ConfigApi.ModeChange.class, body).applyTo(mode);
+            cluster.replication(ReplicationStatus.configured(cluster.replication(), mode));
+        } else if (Stream.of(ConfigApi.SET, ConfigApi.SET_REPLICATION, ConfigApi.SET_SCHEDULE)
+                .anyMatch(request::is)) {
+            settings(Json.parse(body));
         } else {
             RuleChange change = cluster.rules().change();
-            if (delete) {
-                String name = URLDecoder.decode(path.get(2), StandardCharsets.UTF_8);
-                Predicate<String> matches =
-                        query.contains("regexp")
-                                ? Pattern.compile(name).asPredicate()
-                                : name::equals;
-                change.deleteBundles(matches);
-            } else {
-                changeRules(change, path.get(1), query, body);
-            }
+            changeRules(change, request, query, body);
             cluster.rules(change.build(0));
         }
     }
@@ -160,10 +168,11 @@ public final class ClusterModel {
         return store;
     }
 
-    private void changeStore(Store store, String part, String query, Object body) {
-        if (part.equals("limit")) {
-            limit(store, body);
-        } else if (part.equals("label")) {
+    private void changeStore(Store store, Request request, String query, String json) {
+        if (request.is(StoreApi.SET_LIMIT)) {
+            limit(store, ApiJson.read(LimitChange.class, json));
+        } else if (StoreApi.SET_LABELS.matches(request.path())) {
+            Object body = Json.parse(json);
             Map<String, String> labels = new LinkedHashMap<>(store.info().labels());
             if (body instanceof Map<?, ?> given) {
                 labels.keySet().removeIf(key -> query.contains("force") && !key.equals("engine"));
@@ -182,64 +191,59 @@ public final class ClusterModel {
         }
     }
 
-    private static boolean hasLabels(Store store, Object wanted) {
-        if (!(wanted instanceof Map<?, ?> labels)) {
-            return true;
-        }
-        return labels.entrySet().stream()
-                .anyMatch(label ->
-                        store.info()
-                                .selectorLabel(label.getKey().toString())
-                                .equals(label.getValue()));
+    private static boolean hasLabels(Store store, Map<String, String> labels) {
+        return labels == null
+                || labels.entrySet().stream()
+                        .anyMatch(one ->
+                                store.info().selectorLabel(one.getKey()).equals(one.getValue()));
     }
 
-    private void limit(Store store, Object body) {
-        String wanted = Json.text(body, "type");
+    private void limit(Store store, LimitChange limit) {
         LIMITS.forEach((type, change) -> {
-            if (wanted.isEmpty() || wanted.equals(type)) {
-                cluster.limits().rate(store.id(), change, JsonNumbers.decimal(body, "rate", 0));
+            if (limit.type().isEmpty() || limit.type().equals(type)) {
+                cluster.limits().rate(store.id(), change, limit.rate());
             }
         });
     }
 
-    private void changeRules(RuleChange change, String resource, String query, Object body) {
-        List<?> items = body instanceof List<?> list ? list : List.of(body);
-        if (resource.equals("placement-rule") && body instanceof List<?> && query.isEmpty()) {
-            change.deleteBundles(group -> true);
-        }
-        for (Object item : items) {
-            String id = Json.text(item, "id");
-            String group = Json.text(item, "group_id");
-            if (resource.equals("rule_group")) {
-                change.setGroup(
-                        new RuleGroup(
-                                id, JsonNumbers.signed(item, "index"), flag(item, "override")));
-            } else if (resource.equals("placement-rule")) {
-                change.setBundle(
-                        group(item),
-                        Json.list(item, "rules").stream().map(one -> rule(group, one)).toList());
-            } else if (!Json.text(item, "action").equals("del")) {
-                change.set(rule("", item));
-            } else if (flag(item, "delete_by_id_prefix")) {
-                change.deletePrefix(group, id);
-            } else {
-                change.delete(group, id);
-            }
+    private void changeRules(RuleChange change, Request request, String query, String body) {
+        if (request.is(RuleApi.DELETE_BUNDLE)) {
+            String segment = RuleApi.DELETE_BUNDLE.values(request.path()).getFirst();
+            String name = URLDecoder.decode(segment, StandardCharsets.UTF_8);
+            change.deleteBundles(
+                    query.contains("regexp") ? Pattern.compile(name).asPredicate() : name::equals);
+        } else if (request.is(RuleApi.SET_GROUP)) {
+            RuleApi.Group group = ApiJson.read(RuleApi.Group.class, body);
+            change.setGroup(new RuleGroup(group.id(), group.index(), group.override()));
+        } else if (request.is(RuleApi.SET_BUNDLE)) {
+            setBundle(change, ApiJson.read(BundleEdit.class, body));
+        } else if (request.is(RuleApi.SET_BUNDLES)) {
+            change.deleteBundles(group -> query.isEmpty());
+            ApiJson.readList(BundleEdit.class, body).forEach(one -> setBundle(change, one));
+        } else if (request.is(RuleApi.BATCH)) {
+            ApiJson.readList(RuleEdit.class, body).forEach(one -> edit(change, one));
+        } else {
+            edit(change, ApiJson.read(RuleEdit.class, body));
         }
     }
 
-    private Rule rule(String bundle, Object json) {
-        return RuleJson.input(bundle, json).check(bundle, cluster.settings(), cluster.stores());
+    private void setBundle(RuleChange change, BundleEdit bundle) {
+        change.setBundle(
+                new RuleGroup(bundle.groupId(), bundle.groupIndex(), bundle.groupOverride()),
+                bundle.rules().stream().map(one -> checked(bundle.groupId(), one)).toList());
     }
 
-    private static RuleGroup group(Object bundle) {
-        return new RuleGroup(
-                Json.text(bundle, "group_id"),
-                JsonNumbers.signed(bundle, "group_index"),
-                flag(bundle, "group_override"));
+    private void edit(RuleChange change, RuleEdit rule) {
+        if (!rule.action().equals("del")) {
+            change.set(checked("", rule));
+        } else if (rule.deleteByIdPrefix()) {
+            change.deletePrefix(rule.groupId(), rule.id());
+        } else {
+            change.delete(rule.groupId(), rule.id());
+        }
     }
 
-    private static boolean flag(Object json, String name) {
-        return Json.text(json, name).equals("true");
+    private Rule checked(String bundle, RuleEdit rule) {
+        return rule.input(bundle).check(bundle, cluster.settings(), cluster.stores());
     }
 }

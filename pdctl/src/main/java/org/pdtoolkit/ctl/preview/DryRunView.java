@@ -1,9 +1,10 @@
 package org.pdtoolkit.ctl.preview;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.pdtoolkit.api.DryRunApi;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -50,22 +51,44 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
 
     @Override
     public Object tree() {
-        Map<String, Object> tree = tree(requests.get(0));
-        if (requests.size() > 1) {
-            tree.put("requests", requests.stream().map(DryRunView::tree).toList());
-        }
-        tree.put("validated", preview.validated());
-        tree.put("changes", Effect.tree(preview.changes()));
-        tree.putAll(preview.tree());
-        return tree;
+        List<Sent> all = requests.stream().map(Sent::of).toList();
+        Sent first = all.getFirst();
+        DryRunApi.Report outcome = preview.outcome();
+        return Json.tree(
+                new Output(
+                        first.would,
+                        first.method,
+                        first.path,
+                        first.body,
+                        all.size() > 1 ? all : null,
+                        preview.validated(),
+                        Effect.tree(preview.changes()),
+                        outcome.regions(),
+                        outcome.warnings(),
+                        preview.unchecked(),
+                        outcome.forecast()));
     }
 
-    private static Map<String, Object> tree(Request request) {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("would", request.what());
-        tree.put("method", request.method());
-        tree.put("path", request.path());
-        tree.put("body", request.body() == null ? null : Secrets.hideInUrls(request.body()));
-        return tree;
+    private record Output(
+            String would,
+            String method,
+            String path,
+            String body,
+            @Nullable List<Sent> requests,
+            boolean validated,
+            Object changes,
+            List<DryRunApi.Regions> regions,
+            List<String> warnings,
+            List<String> unchecked,
+            @Nullable DryRunApi.Plan forecast) {}
+
+    private record Sent(String would, String method, String path, String body) {
+        static Sent of(Request request) {
+            return new Sent(
+                    request.what(),
+                    request.method(),
+                    request.path(),
+                    request.body() == null ? null : Secrets.hideInUrls(request.body()));
+        }
     }
 }

@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl.preview;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,15 +34,14 @@ public record Effect(String name, Object before, Object after) {
 
     /** Returns the effects for JSON output. */
     public static List<Object> tree(List<Effect> effects) {
-        List<Object> list = new ArrayList<>();
-        for (Effect effect : effects) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("name", effect.name);
-            fields.put("before", Secrets.hideInUrls(effect.before));
-            fields.put("after", Secrets.hideInUrls(effect.after));
-            list.add(fields);
-        }
-        return list;
+        return effects.stream()
+                .map(one ->
+                        Json.tree(
+                                new Effect(
+                                        one.name,
+                                        Secrets.hideInUrls(one.before),
+                                        Secrets.hideInUrls(one.after))))
+                .toList();
     }
 
     private String text() {

@@ -6,8 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.api.DryRunApi.Plan;
+import org.pdtoolkit.api.DryRunApi.Regions;
+import org.pdtoolkit.api.DryRunApi.Report;
+import org.pdtoolkit.api.DryRunApi.StoreUsage;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.Times;
@@ -40,61 +42,63 @@ final class ForecastText {
      *
      * @param earlier the number of earlier requests that the forecast includes
      */
-    static List<String> lines(Object outcome, int earlier) {
+    static List<String> lines(Report outcome, int earlier) {
         List<String> lines = new ArrayList<>();
-        Object forecast = Json.field(outcome, "forecast");
+        Plan forecast = outcome.forecast();
         if (forecast != null && earlier > 0) {
             lines.add("together with the script's " + Words.count(earlier, "earlier change") + ":");
         }
-        Json.list(outcome, "regions").forEach(regions -> lines.add(regions(regions)));
+        outcome.regions().forEach(regions -> lines.add(regions(regions)));
         if (forecast != null) {
             lines.addAll(verdict(forecast));
         }
-        for (Object warning : Json.list(outcome, "warnings")) {
-            lines.add("warning: " + SafeText.oneLine(warning.toString()));
+        for (String warning : outcome.warnings()) {
+            lines.add("warning: " + SafeText.oneLine(warning));
         }
-        lines.addAll(stores(Json.list(forecast, "stores")));
+        lines.addAll(stores(forecast == null ? List.of() : forecast.stores()));
         return lines;
     }
 
-    private static String regions(Object regions) {
-        String action = Json.text(regions, "action");
+    private static String regions(Regions regions) {
+        String action = regions.action();
         Phrase phrase = ACTIONS.getOrDefault(action, new Phrase(action, ""));
-        long count = JsonNumbers.unsigned(regions, "count");
-        long peers = JsonNumbers.unsigned(regions, "peers");
-        List<String> ids = Json.list(regions, "examples").stream().map(String::valueOf).toList();
+        long count = regions.count();
+        long peers = regions.peers();
+        List<String> ids = regions.examples().stream().map(Long::toUnsignedString).toList();
         return (peers > count && !phrase.several().isEmpty()
                         ? phrase.several().replace("%s", Long.toString(peers))
                         : phrase.single())
                 + " "
                 + Words.count(count, "region")
                 + " ("
-                + size(regions)
+                + Sizes.text(regions.sizeMib() * MIB)
                 + "): "
                 + String.join(", ", ids)
                 + (count > ids.size() ? ", ..." : "");
     }
 
-    private static List<String> verdict(Object forecast) {
-        String verdict = Json.text(forecast, "verdict");
+    private static List<String> verdict(Plan forecast) {
+        String verdict = forecast.verdict();
         if (verdict.equals("blocked")) {
             return List.of("the change cannot finish");
         }
-        long peers = JsonNumbers.unsigned(forecast, "peers");
-        long seconds = JsonNumbers.unsigned(forecast, "seconds");
+        long peers = forecast.peers();
+        long seconds = forecast.seconds();
         String work =
                 peers == 0
                         ? "no data to copy"
-                        : Words.count(peers, "peer") + " (" + size(forecast) + ") to copy";
-        String estimate =
-                Json.text(forecast, "lower_bound").equals("true") ? ", at least " : ", about ";
+                        : Words.count(peers, "peer")
+                                + " ("
+                                + Sizes.text(forecast.sizeMib() * MIB)
+                                + ") to copy";
+        String estimate = forecast.lowerBound() ? ", at least " : ", about ";
         String line =
                 (verdict.equals("finishes")
                                 ? "the change can finish: "
                                 : "no obstacle found, but not all was checked: ")
                         + work
                         + (seconds == 0 ? "" : estimate + Times.span(rounded(seconds)));
-        String limit = Json.text(forecast, "limited_by");
+        String limit = forecast.limitedBy();
         return limit.isEmpty()
                 ? List.of(line)
                 : List.of(line, "the time is set by " + SafeText.oneLine(limit));
@@ -108,27 +112,26 @@ final class ForecastText {
     }
 
     /** Returns a table of the stores that gain or lose peers; of many, the fullest. */
-    private static List<String> stores(List<?> all) {
-        List<Object> changed = new ArrayList<>(all);
-        changed.removeIf(
-                store -> Json.text(store, "peers").equals(Json.text(store, "peers_after")));
+    private static List<String> stores(List<StoreUsage> all) {
+        List<StoreUsage> changed = new ArrayList<>(all);
+        changed.removeIf(store -> store.peers() == store.peersAfter());
         List<String> lines = new ArrayList<>();
         if (changed.size() > STORES_MAX) {
-            changed.sort(Comparator.comparingDouble(one -> -percent(one, "used_bytes_after")));
+            changed.sort(Comparator.comparingDouble(one -> -percent(one, one.usedBytesAfter())));
         }
-        for (Object store : changed.subList(0, Math.min(changed.size(), STORES_MAX))) {
-            double capacity = JsonNumbers.decimal(store, "capacity_bytes", 0);
+        for (StoreUsage store : changed.subList(0, Math.min(changed.size(), STORES_MAX))) {
+            double capacity = store.capacityBytes();
             lines.add(
                     row(
-                            Json.text(store, "id"),
-                            Json.text(store, "peers") + " -> " + Json.text(store, "peers_after"),
+                            Long.toUnsignedString(store.id()),
+                            store.peers() + " -> " + store.peersAfter(),
                             capacity == 0
                                     ? "unknown"
                                     : String.format(
                                             Locale.ROOT,
                                             "%.1f%% -> %.1f%% of %s",
-                                            percent(store, "used_bytes"),
-                                            percent(store, "used_bytes_after"),
+                                            percent(store, store.usedBytes()),
+                                            percent(store, store.usedBytesAfter()),
                                             Sizes.text(capacity))));
         }
         if (!lines.isEmpty()) {
@@ -145,13 +148,7 @@ final class ForecastText {
         return String.format(Locale.ROOT, "%-10s %-18s %s", store, peers, disk);
     }
 
-    private static double percent(Object store, String field) {
-        return 100
-                * JsonNumbers.decimal(store, field, 0)
-                / Math.max(1, JsonNumbers.decimal(store, "capacity_bytes", 0));
-    }
-
-    private static String size(Object json) {
-        return Sizes.text(JsonNumbers.decimal(json, "size_mib", 0) * MIB);
+    private static double percent(StoreUsage store, long bytes) {
+        return 100.0 * bytes / Math.max(1, store.capacityBytes());
     }
 }

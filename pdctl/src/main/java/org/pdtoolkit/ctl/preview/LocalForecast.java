@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.preview;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,13 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
@@ -67,8 +70,8 @@ final class LocalForecast {
     private final Consumer<String> progress;
     private final StoreLiveness stores;
     private final Object config;
-    private final List<?> bundles;
-    private final Object limits;
+    private final List<RuleApi.Bundle> bundles;
+    private final Map<String, StoreApi.Limit> limits;
     private final SiteReplication replication;
     private final TemporarySettings temporary;
     private long scanned;
@@ -82,19 +85,22 @@ final class LocalForecast {
         this.client = client;
         this.progress = progress;
         stores = StoreLiveness.read(client);
-        config = get("the configuration", "config");
-        boolean ruled = ClusterConfig.placementRulesEnabled(Json.field(config, "replication"));
-        bundles = ruled ? list("the placement rules", "config/placement-rule") : null;
-        limits = get("the store limits", "stores/limit");
+        config = Json.parse(client.call("get the configuration", ConfigApi.ALL).body());
+        ConfigApi.Config known = Json.convert(ConfigApi.Config.class, config);
+        bundles =
+                known.replication().enablePlacementRules()
+                        ? client.get("get the placement rules", RuleApi.BUNDLES)
+                        : List.of();
+        limits = client.get("get the store limits", StoreApi.LIMITS);
         temporary = TemporarySettings.read(client);
-        replication = ReplicationStatus.read(client, Json.field(config, "replication-mode")).mode();
+        replication = ReplicationStatus.read(client, known.replicationMode()).mode();
     }
 
     /**
-     * Returns the forecast of {@code earlier} and {@code writes} together, as {@link Outcome#tree}.
-     * It is empty if {@code writes} do not affect placement.
+     * Returns the forecast of {@code earlier} and {@code writes} together. It is empty if {@code
+     * writes} do not affect placement.
      */
-    Map<String, Object> of(List<Request> earlier, List<Request> writes) {
+    Outcome of(List<Request> earlier, List<Request> writes) {
         List<Request> all = new ArrayList<>(earlier);
         all.addAll(writes);
         ClusterModel before;
@@ -102,14 +108,13 @@ final class LocalForecast {
         try {
             before = model(earlier);
             after = model(all);
-        } catch (RuleRefused | IllegalArgumentException e) {
+        } catch (RuleRefused | IllegalArgumentException | InvalidJsonException e) {
             List<String> warning = List.of("the request looks invalid: " + e.getMessage());
-            return new Outcome(List.of(), warning, List.of("its effect on regions"), null).tree();
+            return new Outcome(List.of(), warning, List.of("its effect on regions"), null);
         }
         if (!new ClusterChange(before.cluster, after.cluster).affectsPlacement()) {
-            return Outcome.NONE
-                    .withWarnings(new ClusterChange(before.cluster, after.cluster).siteWarnings())
-                    .tree();
+            return Outcome.NONE.withWarnings(
+                    new ClusterChange(before.cluster, after.cluster).siteWarnings());
         }
         ClusterModel stored = earlier.isEmpty() ? before : model(List.of());
         Forecast forecast =
@@ -118,18 +123,18 @@ final class LocalForecast {
             forecast.unchecked("temporary settings: " + temporary.failure().getMessage());
         }
         scan(region -> forecast.add(region, RegionScan.isReported(region)));
-        return forecast.finish(holes()).tree();
+        return forecast.finish(holes());
     }
 
     /**
-     * Returns the forecast of an unsafe recovery, as {@link Outcome#tree}.
+     * Returns the forecast of an unsafe recovery.
      *
      * @throws Rejected if PD would refuse one of the stores
      */
-    Map<String, Object> ofRecovery(Request write) {
+    Outcome ofRecovery(Request write) {
         RecoveryForecast forecast = recovery(write);
         scan(forecast::add);
-        return forecast.finish(holes()).tree();
+        return forecast.finish(holes());
     }
 
     /** Returns the regions to which an unsafe recovery would do something. */
@@ -149,8 +154,8 @@ final class LocalForecast {
 
     private RecoveryForecast recovery(Request write) {
         Set<Long> failed = new HashSet<>();
-        for (Object item : Json.list(Json.parse(write.body()), "stores")) {
-            long id = Long.parseUnsignedLong(item.toString());
+        for (long id : Json.read(AdminApi.FailedStores.class, write.body()).stores()) {
+            String item = Long.toUnsignedString(id);
             if (!stores.states().containsKey(id)) {
                 throw Rejected.unknownStore(item);
             }
@@ -167,7 +172,7 @@ final class LocalForecast {
     }
 
     private ClusterModel model(List<Request> applied) {
-        ClusterModel model = new ClusterModel(stores, config, bundles, limits);
+        ClusterModel model = new ClusterModel(stores, config, () -> bundles, limits);
         model.cluster.replication(replication);
         applied.forEach(model::apply);
         model.settings(temporary.applyTo(Map.of()));
@@ -186,12 +191,11 @@ final class LocalForecast {
     }
 
     private int holes() {
-        return list("the range holes", "regions/range-holes").size();
+        return client.get("get the range holes", RegionApi.HOLES).size();
     }
 
     private ClusterStatus status(ClusterModel model) {
-        List<String> schedulers =
-                list("the schedulers", "schedulers").stream().map(String::valueOf).toList();
+        List<String> schedulers = client.get("get the schedulers", SchedulingApi.SCHEDULERS);
         Set<String> evicted = new HashSet<>();
         LeaderEvictions.read(client, schedulers).forEach(one -> evicted.add(one.store()));
 
@@ -214,20 +218,15 @@ final class LocalForecast {
         }
         Checker checker = Checker.repairer(model.cluster);
         boolean paused =
-                Fields.flagOrFalse(get("the checker", "checker/" + checker.text()), "paused");
+                client.get("get the checker", SchedulingApi.CHECKER.at(checker.text())).paused();
         String balancer = SchedulerType.BALANCE_REGION.text();
         return new ClusterStatus(
                 all,
                 paused ? List.of(ClusterStatus.paused(checker)) : List.of(),
                 schedulers.contains(balancer)
-                        && !list("the schedulers", "schedulers?status=paused").contains(balancer));
-    }
-
-    private Object get(String what, String path) {
-        return client.json("get " + what, API + path);
-    }
-
-    private List<?> list(String what, String path) {
-        return Fields.items(get(what, path));
+                        && !client.get(
+                                        "get the schedulers",
+                                        SchedulingApi.SCHEDULERS.query("status=paused"))
+                                .contains(balancer));
     }
 }

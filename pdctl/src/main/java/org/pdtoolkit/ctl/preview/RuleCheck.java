@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.preview;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -10,11 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.schedule.query.PlacementCheck;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -37,40 +36,37 @@ public final class RuleCheck {
     private final Map<Rule, Count> counts = new LinkedHashMap<>();
 
     /** Reads the rules of the key ranges that are wanted. */
-    public RuleCheck(
-            PdClient client, StoreLiveness stores, Object config, Predicate<KeySpan> wanted) {
-        boolean ruled = ClusterConfig.placementRulesEnabled(Json.field(config, "replication"));
-        model = new ClusterModel(stores, config, ruled ? bundles(client, wanted) : null, null);
+    public RuleCheck(PdClient client, StoreLiveness stores, Predicate<KeySpan> wanted) {
+        Object config = Json.parse(client.call("get the configuration", ConfigApi.ALL).body());
+        model = new ClusterModel(stores, config, () -> bundles(client, wanted), Map.of());
         rules = model.cluster.effectiveRules();
     }
 
+    /** Returns the cluster's location labels. */
+    public List<String> locationLabels() {
+        return model.config.replication().locationKeys();
+    }
+
     /** Streams the rule groups, because each table with a policy has one. */
-    private static List<Object> bundles(PdClient client, Predicate<KeySpan> wanted) {
-        List<Object> bundles = new ArrayList<>();
+    private static List<RuleApi.Bundle> bundles(PdClient client, Predicate<KeySpan> wanted) {
+        List<RuleApi.Bundle> bundles = new ArrayList<>();
         client.read(
                 "get the placement rules",
-                API + "config/placement-rule",
+                RuleApi.BUNDLES,
                 body -> {
                     bundles.clear();
                     try (JsonParser parser = new JsonFactory().createParser(body)) {
-                        while (parser.nextToken() != null) {
-                            Object bundle =
-                                    parser.currentToken() == JsonToken.START_OBJECT
-                                            ? Json.value(parser)
-                                            : null;
-                            if (Json.list(bundle, "rules").stream()
-                                    .map(RuleCheck::span)
-                                    .anyMatch(wanted)) {
+                        parser.nextToken();
+                        while (parser.nextToken() == JsonToken.START_OBJECT) {
+                            RuleApi.Bundle bundle = ApiJson.read(RuleApi.Bundle.class, parser);
+                            if (bundle.rules().stream()
+                                    .anyMatch(one -> wanted.test(one.input().stored().span()))) {
                                 bundles.add(bundle);
                             }
                         }
                     }
                 });
         return bundles;
-    }
-
-    private static KeySpan span(Object rule) {
-        return new KeySpan(RegionRuns.key(rule, "start_key"), RegionRuns.key(rule, "end_key"));
     }
 
     /**

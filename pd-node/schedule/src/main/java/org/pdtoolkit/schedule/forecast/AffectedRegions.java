@@ -1,9 +1,6 @@
 package org.pdtoolkit.schedule.forecast;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 
 /**
  * The regions that would be scheduled in the same way.
@@ -30,16 +27,5 @@ public record AffectedRegions(
         RECOVER,
         /** Unsafe recovery would replace the region with an empty one. */
         LOSE_DATA
-    }
-
-    /** Returns the JSON tree. */
-    public Map<String, Object> tree() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("action", action.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        json.put("count", count);
-        json.put("peers", peers);
-        json.put("size_mib", sizeMib);
-        json.put("examples", examples.stream().map(Phrases::unsigned).toList());
-        return json;
     }
 }

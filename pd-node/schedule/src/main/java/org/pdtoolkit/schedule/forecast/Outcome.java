@@ -1,9 +1,6 @@
 package org.pdtoolkit.schedule.forecast;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -70,53 +67,6 @@ public record Outcome(
             boolean lowerBound,
             String limitedBy,
             List<StoreUsage> stores) {}
-
-    /** Returns the fields that the outcome contributes to the JSON report of a dry run. */
-    public Map<String, Object> tree() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("regions", regions.stream().map(AffectedRegions::tree).toList());
-        json.put("warnings", warnings);
-        json.put("unchecked", unchecked);
-        json.put("forecast", plan == null ? null : tree(plan));
-        return json;
-    }
-
-    private static Map<String, Object> tree(Plan plan) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("verdict", text(plan.verdict()));
-        json.put("obstacles", plan.obstacles().stream().map(Outcome::tree).toList());
-        json.put("peers", plan.peers());
-        json.put("size_mib", plan.sizeMib());
-        json.put("seconds", plan.seconds());
-        json.put("lower_bound", plan.lowerBound());
-        json.put("limited_by", plan.limitedBy());
-        json.put("stores", plan.stores().stream().map(Outcome::tree).toList());
-        return json;
-    }
-
-    private static Map<String, Object> tree(Obstacle obstacle) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("cause", text(obstacle.cause()));
-        json.put("message", obstacle.message());
-        json.put("regions", obstacle.regions());
-        json.put("examples", obstacle.examples().stream().map(Phrases::unsigned).toList());
-        return json;
-    }
-
-    private static Map<String, Object> tree(StoreUsage store) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", Phrases.unsigned(store.id()));
-        json.put("capacity_bytes", store.capacityBytes());
-        json.put("used_bytes", store.usedBytes());
-        json.put("used_bytes_after", store.usedBytesAfter());
-        json.put("peers", store.peers());
-        json.put("peers_after", store.peersAfter());
-        return json;
-    }
-
-    private static String text(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
 
     /** Returns this outcome with more warnings. */
     public Outcome withWarnings(List<String> more) {

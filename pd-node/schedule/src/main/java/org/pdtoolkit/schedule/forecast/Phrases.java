@@ -1,7 +1,6 @@
 package org.pdtoolkit.schedule.forecast;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Collection;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 
@@ -11,10 +10,6 @@ final class Phrases {
 
     static String count(long count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    static BigInteger unsigned(long id) {
-        return new BigInteger(Long.toUnsignedString(id));
     }
 
     static String number(double value) {

@@ -6,12 +6,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.api.Route;
 
@@ -31,7 +30,6 @@ public final class PdClient {
 
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long PAUSE_MILLIS_MAX = 800;
-    private static final String DRY_RUN = API + "dry-run";
 
     private final Connection connection;
     private final Transport transport;
@@ -270,62 +268,63 @@ public final class PdClient {
      * @return the server's report, or {@code null} if the server cannot validate this request
      * @throws CtlException as the write itself would, if the server would reject it
      */
-    public Object validate(Request write) {
+    public DryRunApi.Validation validate(Request write) {
         return validate(List.of(), List.of(write));
     }
 
     /**
-     * Like {@link #validate(Request)}, for several requests in a row. A server whose report has no
-     * field {@code forecast} validates only the last one.
+     * Like {@link #validate(Request)}, for several requests in a row. An older server validates
+     * only the last one.
      *
      * @param earlier requests that are assumed to be applied first; their changes are not reported
      */
-    public Object validate(List<Request> earlier, List<Request> writes) {
+    public DryRunApi.Validation validate(List<Request> earlier, List<Request> writes) {
         Request write = writes.getLast();
-        Map<String, String> described = described(write);
-        if (!earlier.isEmpty() || writes.size() > 1) {
-            described.put("earlier", described(earlier));
-            described.put("with", described(writes.subList(0, writes.size() - 1)));
-        }
+        DryRunApi.Write described = described(write, earlier, writes.subList(0, writes.size() - 1));
         Response answer;
+        DryRunApi.Validation validation;
         try {
-            answer = call(new Request(write.what(), "GET", DRY_RUN, Json.compact(described)));
+            answer = call(write.what(), DryRunApi.DRY_RUN, described);
+            validation = DryRunApi.Validation.read(answer.body());
+        } catch (InvalidJsonException e) {
+            throw Json.invalid(e);
         } catch (CtlException e) {
             if (e.is(Reason.MISSING_ROUTE)) {
                 return null;
             }
             throw e;
         }
-        Object report = Json.parse(answer.body());
-        if (!Boolean.TRUE.equals(Json.field(report, "checked"))) {
+        DryRunApi.Report report = validation.report();
+        if (!report.checked()) {
             return null;
         }
         Response predicted =
-                new Response(
-                        answer.from(),
-                        Integer.parseInt(Json.text(report, "status")),
-                        Json.text(report, "response"),
-                        answer.error());
+                new Response(answer.from(), report.status(), report.response(), answer.error());
         if (!predicted.ok()) {
             Request failed =
                     writes.size() == 1
                             ? write
-                            : new Request("apply all of these changes", "POST", DRY_RUN, null);
+                            : new Request(
+                                    "apply all of these changes",
+                                    "POST",
+                                    DryRunApi.DRY_RUN.path(),
+                                    null);
             throw Failures.report(failed, List.of(Failures.status(predicted)));
         }
-        return report;
+        return validation;
     }
 
-    private static Map<String, String> described(Request write) {
-        Map<String, String> described = new TreeMap<>();
-        described.put("method", write.method());
-        described.put("path", write.path());
-        described.put("body", write.body() == null ? "" : write.body());
-        return described;
+    private static DryRunApi.Write described(
+            Request write, List<Request> earlier, List<Request> with) {
+        return new DryRunApi.Write(
+                write.method(), write.path(), write.body(), described(earlier), described(with));
     }
 
     private static String described(List<Request> writes) {
-        return Json.compact(writes.stream().map(PdClient::described).toList());
+        return writes.isEmpty()
+                ? ""
+                : Json.compact(
+                        writes.stream().map(one -> described(one, List.of(), List.of())).toList());
     }
 
     private Response call(Request request, BodyReader reader) {

@@ -92,9 +92,9 @@ final class SettingsPreview {
     private void forecast(List<Request> requests) {
         ChangePreview preview = call.preview(requests);
         unchecked.addAll(preview.unchecked());
-        warnings.addAll(Json.list(preview.tree(), "warnings"));
+        warnings.addAll(preview.outcome().warnings());
         lines.addAll(preview.lines());
-        forecast = preview.tree().get("forecast");
+        forecast = Json.tree(preview.outcome().forecast());
     }
 
     /** Returns whether the server has checked a request. Records a rejection with its line. */

@@ -16,8 +16,6 @@ import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -254,13 +252,8 @@ final class RegionListing {
 
     private void select(RegionSorter sorter, long total) {
         if (filters.checks().contains(PlacementCheck.NAME)) {
-            Object config =
-                    Json.parse(
-                            call.client()
-                                    .get("get the configuration", PdClient.API + "config")
-                                    .body());
-            misplaced =
-                    new RuleCheck(call.client(), states.stores(), config, span -> true).misplaced();
+
+            misplaced = new RuleCheck(call.client(), states.stores(), span -> true).misplaced();
         }
         List<String> checkPaths =
                 filters.checks().stream()

@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -181,12 +183,13 @@ public final class OperatorCommand {
     private static void add(Invocation call, Map<String, Object> body) {
         Request write = new Request("add the operator", "POST", OPERATORS, Json.compact(body));
         // The response has no room for a warning, so a dry run asks for it.
-        Object report =
+        DryRunApi.Validation validation =
                 call.isDryRun()
                         ? null
                         : Cancellation.orElse(() -> call.failFastClient().validate(write), null);
         WriteResults.show(call, Confirmation.send(call, write));
-        Json.list(report, "warnings")
+        Stream.ofNullable(validation)
+                .flatMap(one -> one.report().warnings().stream())
                 .forEach(warning -> call.session().console().note("warning: " + warning));
         Object region = body.getOrDefault("region_id", body.get("source_region_id"));
         // A scatter may need no operator, and the latest one is then an earlier one.

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -55,8 +56,9 @@ final class StoreDeletion {
     /** Fails before the first request if PD would reject a later one. */
     private static void checkTogether(
             Invocation call, List<String> ids, List<Request> requests, boolean destroyed) {
-        Object report = call.client(ChangePreview.TIMEOUT).validate(List.of(), requests);
-        if (report instanceof Map<?, ?> fields && fields.containsKey("forecast")) {
+        DryRunApi.Validation validation =
+                call.client(ChangePreview.TIMEOUT).validate(List.of(), requests);
+        if (validation != null && validation.complete()) {
             return;
         }
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -43,14 +42,8 @@ record RegionFilter(Set<Long> storeIds, boolean misplaced) {
             return RegionRuns.read(client, KeySpan.ALL, prefixBytes, progress);
         }
         StoreLiveness stores = StoreLiveness.read(client);
-        RuleCheck rules =
-                misplaced
-                        ? new RuleCheck(
-                                client,
-                                stores,
-                                client.json("get the configuration", ApiCommands.CONFIG),
-                                span -> true)
-                        : null;
+        RuleCheck rules = misplaced ? new RuleCheck(client, stores, span -> true) : null;
+
         List<RegionRun> runs = new ArrayList<>();
         Consumer<Region> collect =
                 region -> {

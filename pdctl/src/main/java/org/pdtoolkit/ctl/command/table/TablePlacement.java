@@ -10,8 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.pdtoolkit.ctl.cli.ApiCommands;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.HotLeaders;
@@ -72,11 +70,8 @@ final class TablePlacement {
     private TablePlacement(PdClient client, TableRanges table) {
         states = RegionStates.read(client);
         liveness = states.stores();
-        Object config = client.json("get the configuration", ApiCommands.CONFIG);
-        String first =
-                Json.text(Json.field(config, "replication"), "location-labels").split(",", -1)[0];
-        zoneLabel = first.isEmpty() ? "zone" : first;
-        rules = new RuleCheck(client, liveness, config, table::overlaps);
+        rules = new RuleCheck(client, liveness, table::overlaps);
+        zoneLabel = rules.locationLabels().stream().findFirst().orElse("zone");
         for (StoreStatus store : liveness.stores().values()) {
             if (store.info().tiflash()) {
                 tiflash.add(store.id());

@@ -2,9 +2,7 @@ package org.pdtoolkit.pdapi.http.dryrun;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -12,7 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.DryRunApi;
+import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.dryrun.DryRun;
@@ -21,6 +21,7 @@ import org.pdtoolkit.cluster.dryrun.Preview;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadRequestException;
+import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
@@ -79,11 +80,11 @@ public final class DryRunEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> handle(HttpCall outer, List<String> variables) {
-        Map<String, String> fields = JsonBody.stringMap(outer);
-        List<HttpCall> calls = new ArrayList<>(list(outer, fields, "earlier"));
+        DryRunApi.Write write = parse(JsonBody.stringMap(outer));
+        List<HttpCall> calls = new ArrayList<>(list(outer, write.earlier(), "earlier"));
         int earlier = calls.size();
-        calls.addAll(list(outer, fields, "with"));
-        calls.add(described(outer, fields));
+        calls.addAll(list(outer, write.with(), "with"));
+        calls.add(described(outer, write));
         DryRun run = runs.get();
         AtomicBoolean supported = new AtomicBoolean();
         Router router = router(run);
@@ -115,15 +116,15 @@ public final class DryRunEndpoints implements HttpEndpoints {
         return reply.thenApplyAsync(
                 result ->
                         supported.get()
-                                ? HttpResponses.tree(200, json(result, run)).withErrorOf(result)
-                                : HttpResponses.tree(200, Map.of("checked", false)),
+                                ? HttpResponses.ok(report(result, run)).withErrorOf(result)
+                                : HttpResponses.ok(new DryRunApi.Unchecked(false)),
                 readPool);
     }
 
-    private static List<HttpCall> list(HttpCall outer, Map<String, String> fields, String name) {
+    private static List<HttpCall> list(HttpCall outer, String json, String name) {
         Object parsed;
         try {
-            parsed = JsonTree.parse(Bytes.utf8(fields.getOrDefault(name, "[]")));
+            parsed = JsonTree.parse(Bytes.utf8(json.isEmpty() ? "[]" : json));
         } catch (IllegalArgumentException e) {
             parsed = null;
         }
@@ -133,24 +134,31 @@ public final class DryRunEndpoints implements HttpEndpoints {
                             .formatted(name, Integer.toString(REQUESTS_MAX)),
                     0);
         }
-        return requests.stream()
-                .map(one -> described(outer, one instanceof Map<?, ?> map ? map : Map.of()))
-                .toList();
+        return requests.stream().map(one -> described(outer, parse(one))).toList();
     }
 
-    private static String string(Map<?, ?> fields, String name) {
-        return fields.get(name) instanceof String value ? value : "";
-    }
-
-    private static HttpCall described(HttpCall outer, Map<?, ?> fields) {
-        String method = string(fields, "method");
-        String path = string(fields, "path");
-        if (method.isEmpty() || !path.startsWith("/")) {
-            throw new BadRequestException(
-                    "expected the method and the absolute path of the request to check", 0);
+    private static DryRunApi.Write parse(Object tree) {
+        try {
+            DryRunApi.Write write = ApiJson.convert(DryRunApi.Write.class, tree);
+            if (!write.method().isEmpty() && write.path().startsWith("/")) {
+                return write;
+            }
+        } catch (InvalidJsonException e) {
+            // Reported below.
         }
-        byte[] body = string(fields, "body").getBytes(StandardCharsets.UTF_8);
-        return new HttpCall(method, path, List.of(), body, outer.client(), outer.disconnected());
+        throw new BadRequestException(
+                "expected the method and the absolute path of the request to check", 0);
+    }
+
+    private static HttpCall described(HttpCall outer, DryRunApi.Write write) {
+        byte[] body = write.body().getBytes(StandardCharsets.UTF_8);
+        return new HttpCall(
+                write.method(),
+                write.path(),
+                List.of(),
+                body,
+                outer.client(),
+                outer.disconnected());
     }
 
     private Router router(DryRun run) {
@@ -180,23 +188,24 @@ public final class DryRunEndpoints implements HttpEndpoints {
         return validated.thenApply(done -> HttpReply.empty(200));
     }
 
-    private static Map<String, Object> json(HttpReply reply, DryRun run) {
+    private static DryRunApi.Report report(HttpReply reply, DryRun run) {
         Preview preview =
                 reply.status() == 200 ? run.preview() : new Preview(List.of(), Outcome.NONE);
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("checked", true);
-        json.put("status", (long) reply.status());
-        json.put("response", new String(reply.body(), StandardCharsets.UTF_8));
-        json.put("changes", preview.changes().stream().map(DryRunEndpoints::json).toList());
-        json.putAll(preview.outcome().tree());
-        return json;
+        return DryRunApi.Report.of(
+                reply.status(),
+                new String(reply.body(), StandardCharsets.UTF_8),
+                preview.changes().stream().map(DryRunEndpoints::change).toList(),
+                preview.outcome());
     }
 
-    private static Map<String, Object> json(Effect effect) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", effect.name());
-        json.put("before", effect.before());
-        json.put("after", effect.after());
-        return json;
+    private static DryRunApi.Change change(Effect effect) {
+        return new DryRunApi.Change(
+                effect.name(), goNumbers(effect.before()), goNumbers(effect.after()));
+    }
+
+    /** Returns a tree whose numbers are written as in the other responses. */
+    private static Object goNumbers(Object tree) {
+        byte[] json = GoJson.compact(out -> GoJson.value(out, tree));
+        return ApiJson.read(Object.class, new String(json, StandardCharsets.UTF_8));
     }
 }
