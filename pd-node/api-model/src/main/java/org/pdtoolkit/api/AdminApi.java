@@ -19,7 +19,8 @@ public final class AdminApi {
     public static final Route<Object> DELETE_INVALID_RECORD =
             Route.of("DELETE", V1 + "admin/invalid-record");
     public static final Route<Object> THREADS = Route.of("GET", V1 + "debug/threads");
-    public static final Route<Object> OPTIONS = Route.of("GET", V1 + "debug/options");
+    public static final Route<Options> OPTIONS =
+            Route.of("GET", V1 + "debug/options").returning(Options.class);
     public static final Route<Object> OPENAPI = Route.of("GET", V1 + "openapi.json");
     public static final Route<Object> SWAGGER = Route.of("GET", "/swagger/doc.json");
     public static final Route<Marker> MARKER =
@@ -31,7 +32,7 @@ public final class AdminApi {
     public static final Route<Object> SET_BASE_ID = Route.of("POST", V1 + "admin/base-alloc-id");
     public static final Route<Object> RESET_TS = Route.of("POST", V1 + "admin/reset-ts");
     public static final Route<Object> REMOVE_FAILED_STORES =
-            Route.of("POST", V1 + "admin/unsafe/remove-failed-stores");
+            Route.of("POST", V1 + "admin/unsafe/remove-failed-stores").taking(FailedStores.class);
     public static final Route<Object> ABORT_RECOVERY =
             Route.of("POST", V1 + "admin/unsafe/remove-failed-stores/abort");
     public static final Route<List<RecoveryStage>> RECOVERY =
@@ -74,6 +75,13 @@ public final class AdminApi {
             long droppedAuditRecords,
             @Nullable Instant lastDropTime) {}
 
+    /** The stores that unsafe recovery removes, and its time limits in seconds. */
+    public record FailedStores(
+            @Omitted @Unsigned List<Long> stores,
+            @Named("auto-detect") @Omitted boolean autoDetect,
+            @Omitted double timeout,
+            @Named("plan-execution-timeout") @Omitted double planExecutionTimeout) {}
+
     /** Whether a restore is in progress. */
     public record Marker(boolean marked) {}
 
@@ -90,4 +98,8 @@ public final class AdminApi {
 
     /** A maintenance task, which keeps others from starting. */
     public record Task(String type, String id, long startTimestamp, String description) {}
+
+    /** The options of a member that pdctl interprets. The server lists all, as strings. */
+    public record Options(
+            @Named("leader-priority-check-interval") String leaderPriorityCheckInterval) {}
 }

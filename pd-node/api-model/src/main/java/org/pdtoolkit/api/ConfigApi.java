@@ -4,6 +4,7 @@ import static org.pdtoolkit.api.Route.V1;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The settings of the cluster. */
 public final class ConfigApi {
@@ -32,7 +33,7 @@ public final class ConfigApi {
     public static final Route<ReplicationMode> REPLICATION_MODE =
             Route.of("GET", V1 + "config/replication-mode").returning(ReplicationMode.class);
     public static final Route<Object> SET_REPLICATION_MODE =
-            Route.of("POST", V1 + "config/replication-mode").taking(ReplicationMode.class);
+            Route.of("POST", V1 + "config/replication-mode").taking(ModeChange.class);
 
     private ConfigApi() {}
 
@@ -51,7 +52,37 @@ public final class ConfigApi {
             Replication replication,
             @Named("label-property") Map<String, List<StoreApi.Label>> labelProperty,
             @Named("replication-mode") ReplicationMode replicationMode,
-            @Named("cluster-version") String clusterVersion) {}
+            @Named("cluster-version") String clusterVersion,
+            @Added @Named("data-dir") String dataDir,
+            @Added @Named("enable-local-tso") boolean enableLocalTso,
+            @Added @Named("LeaderPriorityCheckInterval") String leaderPriorityCheckInterval,
+            @Added Security security,
+            @Added Metric metric,
+            @Named("pd-server") Server pdServer) {
+        /** Returns the method of encryption at rest, or an empty string. */
+        public String encryption() {
+            return security == null || security.encryption == null
+                    ? ""
+                    : security.encryption.method;
+        }
+
+        /** Returns the labels of the stores that must not have leaders. */
+        public List<StoreApi.Label> rejectingLabels() {
+            return Objects.requireNonNullElse(labelProperty.get("reject-leader"), List.of());
+        }
+    }
+
+    /** The security settings of the responding member. */
+    public record Security(@Added Encryption encryption) {}
+
+    /** Encryption at rest. */
+    public record Encryption(@Added @Named("data-encryption-method") String method) {}
+
+    /** The Prometheus gateway to which pd-server pushes its metrics. */
+    public record Metric(@Added String address) {}
+
+    /** The settings of the section {@code pd-server} that pdctl interprets. */
+    public record Server(@Added @Named("block-safe-point-v1") boolean blockSafePointV1) {}
 
     /** The log of the responding member. */
     public record Log(String level) {}
@@ -82,6 +113,7 @@ public final class ConfigApi {
             @Named("enable-replace-offline-replica") boolean enableReplaceOfflineReplica,
             @Named("enable-make-up-replica") boolean enableMakeUpReplica,
             @Named("enable-remove-extra-replica") boolean enableRemoveExtraReplica,
+            @Named("store-limit") @Added Map<String, StoreApi.Limit> storeLimit,
             @Named("schedulers-v2") @Added List<StoredScheduler> schedulersV2) {
         /** Returns whether the store limits are rates. */
         public boolean limitsRates() {
@@ -107,6 +139,30 @@ public final class ConfigApi {
     public record ReplicationMode(
             @Named("replication-mode") String replicationMode,
             @Named("dr-auto-sync") Sites drAutoSync) {}
+
+    /** A change of {@link ReplicationMode}. An absent field keeps its value. */
+    public record ModeChange(
+            @Named("replication-mode") @Nullable String replicationMode,
+            @Named("dr-auto-sync") @Nullable SitesChange drAutoSync) {
+        public ReplicationMode applyTo(ReplicationMode old) {
+            return new ReplicationMode(
+                    Objects.requireNonNullElse(replicationMode, old.replicationMode),
+                    drAutoSync == null ? old.drAutoSync : drAutoSync.applyTo(old.drAutoSync));
+        }
+    }
+
+    /** A change of {@link Sites}. An absent field keeps its value. */
+    public record SitesChange(
+            @Named("label-key") @Nullable String labelKey,
+            @Nullable String primary,
+            @Nullable String dr) {
+        Sites applyTo(Sites old) {
+            return new Sites(
+                    Objects.requireNonNullElse(labelKey, old.labelKey),
+                    Objects.requireNonNullElse(primary, old.primary),
+                    Objects.requireNonNullElse(dr, old.dr));
+        }
+    }
 
     /** The label that names a store's site, and its values for the two sites. */
     public record Sites(@Named("label-key") String labelKey, String primary, String dr) {}

@@ -51,6 +51,12 @@ public final class RaftApi {
         public long totalMillis() {
             return detectionMs + leaderlessMs + claimMs + prepareMs;
         }
+
+        /** Returns why the previous leader handed over, or an empty string if it did not. */
+        public String transferReason() {
+            String prefix = "handed over: ";
+            return cause.startsWith(prefix) ? cause.substring(prefix.length()) : "";
+        }
     }
 
     /**

@@ -20,19 +20,24 @@ public final class StoreApi {
     public static final Route<Object> SET_LABELS = Route.of("POST", V1 + "store/{id}/label");
     public static final Route<Object> DELETE_LABEL = Route.of("DELETE", V1 + "store/{id}/label");
     public static final Route<Object> SET_WEIGHT = Route.of("POST", V1 + "store/{id}/weight");
-    public static final Route<Object> SET_LIMIT = Route.of("POST", V1 + "store/{id}/limit");
+    public static final Route<Object> SET_LIMIT =
+            Route.of("POST", V1 + "store/{id}/limit").taking(LimitChange.class);
     public static final Route<Object> TREND = Route.of("GET", V1 + "trend");
     public static final Route<Object> SCENES = Route.of("GET", V1 + "stores/limit/scene");
     public static final Route<Object> SET_SCENES = Route.of("POST", V1 + "stores/limit/scene");
     public static final Route<Map<String, Limit>> LIMITS =
             Route.of("GET", V1 + "stores/limit").mapping(Limit.class);
-    public static final Route<Object> SET_LIMITS = Route.of("POST", V1 + "stores/limit");
+    public static final Route<Object> SET_LIMITS =
+            Route.of("POST", V1 + "stores/limit").taking(LimitChange.class);
     public static final Route<Object> REMOVE_TOMBSTONES =
             Route.of("DELETE", V1 + "stores/remove-tombstone");
     public static final Route<List<Label>> LABELS =
             Route.of("GET", V1 + "labels").listing(Label.class);
     public static final Route<Stores> WITH_LABEL =
             Route.of("GET", V1 + "labels/stores").returning(Stores.class);
+
+    /** On the status port of a TiFlash store. The response is one word. */
+    public static final Route<Object> TIFLASH_STATUS = Route.of("GET", "/tiflash/store-status");
 
     private StoreApi() {}
 
@@ -47,7 +52,12 @@ public final class StoreApi {
             long count,
             List<Store> stores,
             @Nullable List<UnregisteredStore> unregisteredStores,
-            @Omitted List<RefusedStore> refusedStores) {}
+            @Omitted List<RefusedStore> refusedStores) {
+        /** Returns the unregistered stores that the response names. */
+        public List<UnregisteredStore> unregistered() {
+            return unregisteredStores == null ? List.of() : unregisteredStores;
+        }
+    }
 
     /** A store. Source: {@code BuildStoreInfo} in PD's {@code pkg/response/store.go}. */
     public record Store(StoreMeta store, StoreStatistics status) {}
@@ -144,6 +154,15 @@ public final class StoreApi {
             double progress,
             double currentSpeed,
             double leftSeconds) {}
+
+    /**
+     * A new store limit, in peers per minute.
+     *
+     * @param type {@code add-peer} or {@code remove-peer}; empty for both
+     * @param labels for {@link #SET_LIMITS}, selects the stores that have one of them
+     */
+    public record LimitChange(
+            double rate, @Omitted String type, @Nullable Map<String, String> labels) {}
 
     /** How many peers a store may gain and lose per minute. */
     public record Limit(

@@ -1,11 +1,10 @@
 package org.pdtoolkit.ctl.cli;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
@@ -19,7 +18,6 @@ import org.pdtoolkit.ctl.render.View;
  * do.
  */
 public final class ApiCommands {
-    public static final String CONFIG = "/pd/api/v1/config";
 
     private ApiCommands() {}
 
@@ -28,12 +26,12 @@ public final class ApiCommands {
      *
      * @param what describes the request in error messages, such as "get the members"
      */
-    public static CommandNode node(String name, String summary, String what, String path) {
-        return CommandNode.command(name, summary, call -> show(call, what, path));
+    public static CommandNode node(String name, String summary, String what, Route<?> route) {
+        return CommandNode.command(name, summary, call -> show(call, what, route));
     }
 
-    public static void show(Invocation call, String what, String path) {
-        show(call, call.client().get(what, path));
+    public static void show(Invocation call, String what, Route<?> route) {
+        show(call, call.client().call(what, route));
     }
 
     public static void show(Invocation call, Request request) {
@@ -46,8 +44,8 @@ public final class ApiCommands {
 
     /** Prints the response of a GET request, using {@code columns} for the table format. */
     public static void show(
-            Invocation call, String what, String path, Function<Object, Table> columns) {
-        call.show(new TabularResponse(call.client().get(what, path).body() + "\n", columns));
+            Invocation call, String what, Route<?> route, Function<Object, Table> columns) {
+        call.show(new TabularResponse(call.client().call(what, route).body() + "\n", columns));
     }
 
     /** Returns a copy of the JSON tree with all object keys sorted, as Go serializes maps. */
@@ -62,20 +60,15 @@ public final class ApiCommands {
                 : tree;
     }
 
-    /** Percent-encodes one URL path segment. */
-    public static String segment(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
     /**
      * Sends a GET request to an endpoint that only pd-node serves (upstream's pd-server does not),
      * and returns the response body.
      *
      * @param what a plural noun for the returned records, used in error messages
      */
-    public static String getPdNodeOnly(Invocation call, String what, String path) {
+    public static String getPdNodeOnly(Invocation call, String what, Route<?> route) {
         try {
-            return call.client().get("get the " + what, path).body() + "\n";
+            return call.client().call("get the " + what, route).body() + "\n";
         } catch (CtlException e) {
             throw e.is(Reason.MISSING_ROUTE)
                     ? new CtlException(

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -27,7 +28,7 @@ final class ListReplies {
     Recording source(Query query) {
         String route = query.route();
         if (route.matches("stores|stores/check|labels/stores|store/\\d+")) {
-            return recordings.find(StoreStatus.PATH);
+            return recordings.find(StoreStatus.ALL.path());
         }
         if (route.equals("audit")) {
             // A member without a quorum may lag behind the others.
@@ -78,7 +79,10 @@ final class ListReplies {
             case "store/" ->
                     one(
                             Json.list(list, "stores"),
-                            s -> new StoreStatus(s).idText().equals(last),
+                            s ->
+                                    new StoreStatus(Json.convert(StoreApi.Store.class, s))
+                                            .idText()
+                                            .equals(last),
                             "store " + last);
             case "config/placement-rule/" ->
                     one(Json.items(list), has("group_id", last), "rule group " + last);
@@ -152,8 +156,12 @@ final class ListReplies {
         } catch (PatternSyntaxException e) {
             return Reply.of(400, Json.compact("invalid regular expression " + e.getPattern()));
         }
-        List<Object> found =
-                StoreStatus.list(list).stream().filter(wanted).map(StoreStatus::item).toList();
+        List<StoreApi.Store> found =
+                Json.convert(StoreApi.Stores.class, list).stores().stream()
+                        .map(StoreStatus::new)
+                        .filter(wanted)
+                        .map(StoreStatus::item)
+                        .toList();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("count", found.size());
         json.put("stores", found);

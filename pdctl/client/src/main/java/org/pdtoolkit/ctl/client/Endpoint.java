@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
 
 /**
  * The client URL of one PD member.
@@ -140,5 +141,22 @@ public record Endpoint(String base, boolean schemeGiven) {
     @Override
     public String toString() {
         return base;
+    }
+
+    /**
+     * Returns a member's client URLs.
+     *
+     * @throws CtlException with {@link ExitCode#CANNOT_CONNECT} if there are none, as in the first
+     *     moments of a new member
+     */
+    public static List<Endpoint> of(MemberApi.Member member) {
+        if (member.clientUrls().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.CANNOT_CONNECT,
+                    (member.name().isEmpty() ? "member " + member.id() : member.name())
+                            + " has not published its client URLs yet",
+                    "wait for its start with 'pdctl wait ready'");
+        }
+        return parseList(String.join(",", member.clientUrls()));
     }
 }

@@ -10,6 +10,7 @@ import java.time.format.DateTimeParseException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.units.CertificateSummary;
 
 /**
@@ -28,7 +29,7 @@ public record Probe(
         long errorMillis,
         Instant certificateExpiry,
         CertificateSummary certificate) {
-    private static final Request PING = new Request("ping", "GET", "/pd/api/v1/ping", null);
+    private static final Request PING = new Request("ping", MemberApi.PING);
     private static final long HALF_SECOND = 500;
 
     public Probe(long offsetMillis, long errorMillis, Instant certificateExpiry) {

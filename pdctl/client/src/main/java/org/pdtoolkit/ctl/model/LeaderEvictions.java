@@ -1,14 +1,18 @@
 package org.pdtoolkit.ctl.model;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.SchedulerConfig;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -29,24 +33,31 @@ public final class LeaderEvictions {
     public record Eviction(String store, String scheduler, String cause) {}
 
     /** A field of a scheduler's configuration that lists stores. */
-    private record Field(String scheduler, String name, String cause) {}
+    private record Field(
+            String scheduler, Function<SchedulerConfig, List<Long>> stores, String cause) {}
 
     /** The scheduler to which users add stores. */
     public static final String MANUAL = "evict-leader-scheduler";
 
     private static final List<Field> FIELDS =
             List.of(
-                    new Field(MANUAL, "store-id-ranges", "added manually"),
-                    new Field("evict-slow-store-scheduler", "evict-stores", "slow disk"),
+                    new Field(MANUAL, SchedulerConfig::rangeStores, "added manually"),
                     new Field(
                             "evict-slow-store-scheduler",
-                            "evicted-network-slow-stores",
+                            SchedulerConfig::evictStores,
+                            "slow disk"),
+                    new Field(
+                            "evict-slow-store-scheduler",
+                            SchedulerConfig::evictedNetworkSlowStores,
                             "slow network"),
                     new Field(
                             "evict-slow-trend-scheduler",
-                            "evict-by-trend-stores",
+                            SchedulerConfig::evictByTrendStores,
                             "rising latency"),
-                    new Field("evict-stopping-store-scheduler", "evicted-stores", "shutting down"));
+                    new Field(
+                            "evict-stopping-store-scheduler",
+                            SchedulerConfig::evictedStores,
+                            "shutting down"));
 
     private LeaderEvictions() {}
 
@@ -69,17 +80,17 @@ public final class LeaderEvictions {
             if (fields.isEmpty()) {
                 continue;
             }
-            Object config = state(client, scheduler).orElse(null);
+            SchedulerConfig config =
+                    state(client, scheduler).map(LeaderEvictions::typed).orElse(null);
             if (config == null) {
                 unknown.accept(scheduler);
+                continue;
             }
             for (Field field : fields) {
-                Iterable<?> stores =
-                        Json.field(config, field.name()) instanceof Map<?, ?> byStore
-                                ? byStore.keySet()
-                                : Fields.listOrEmpty(config, field.name());
-                for (Object store : stores) {
-                    evictions.add(new Eviction(String.valueOf(store), scheduler, field.cause()));
+                for (long store :
+                        Objects.requireNonNullElse(field.stores.apply(config), List.<Long>of())) {
+                    evictions.add(
+                            new Eviction(Long.toUnsignedString(store), scheduler, field.cause()));
                 }
             }
         }
@@ -95,20 +106,15 @@ public final class LeaderEvictions {
      *     list
      */
     public static Set<Long> manual(PdClient client) {
-        if (client.json("get the schedulers", API + "schedulers") instanceof List<?> running
-                && running.contains(MANUAL)) {
-            String path = API + "scheduler-config/" + MANUAL + "/list";
-            Object config = client.json("get the leader evictions", path);
-            return Json.field(config, "store-id-ranges") instanceof Map<?, ?> stores
-                    ? stores.keySet().stream()
-                            .map(id -> Long.parseUnsignedLong(id.toString()))
-                            .collect(Collectors.toSet())
-                    : Set.of();
+        if (client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains(MANUAL)) {
+            String body =
+                    client.call("get the leader evictions", SchedulingApi.CONFIG.at(MANUAL)).body();
+            List<Long> stores = Json.read(SchedulerConfig.class, body).rangeStores();
+            return stores == null ? Set.of() : Set.copyOf(stores);
         }
-        Object settings = client.json("get the settings", API + "config/schedule");
-        for (Object stored : Fields.listOrEmpty(settings, "schedulers-v2")) {
-            if (Json.text(stored, "type").equals("evict-leader")
-                    && !Fields.flagOrFalse(stored, "disable")) {
+        for (ConfigApi.StoredScheduler stored :
+                client.get("get the settings", ConfigApi.SCHEDULE).schedulersV2()) {
+            if (stored.type().equals("evict-leader") && !stored.disable()) {
                 throw new CtlException(
                                 ExitCode.REFUSED,
                                 "the new PD leader has not started " + MANUAL + " yet",
@@ -123,16 +129,18 @@ public final class LeaderEvictions {
     /** Adds a store to {@link #MANUAL}. */
     static void add(PdClient client, long store) {
         String id = Long.toUnsignedString(store);
-        client.post(
+        client.call(
                 "evict the leaders of store " + id,
-                API + "schedulers",
-                "{\"name\":\"" + MANUAL + "\",\"store_id\":" + id + "}");
+                SchedulingApi.ADD_SCHEDULER,
+                new TreeMap<>(Map.of("name", MANUAL, "store_id", JsonNumber.unsigned(store))));
     }
 
     /** Removes a store from {@link #MANUAL}. */
     static void remove(PdClient client, long store) {
         String id = Long.toUnsignedString(store);
-        client.delete("end the eviction of store " + id, API + "schedulers/" + MANUAL + "-" + id);
+        client.call(
+                "end the eviction of store " + id,
+                SchedulingApi.REMOVE_SCHEDULER.at(MANUAL + "-" + id));
     }
 
     /**
@@ -144,7 +152,8 @@ public final class LeaderEvictions {
                 FIELDS.stream()
                         .filter(field -> field.scheduler().equals(scheduler))
                         .limit(1)
-                        .allMatch(field -> Json.field(shown, field.name()) != null);
+                        .allMatch(
+                                field -> shown != null && field.stores.apply(typed(shown)) != null);
         if (shown != null && listsStores) {
             return Optional.of(shown);
         }
@@ -154,16 +163,22 @@ public final class LeaderEvictions {
                                 ServerProgram.of(client) == ServerProgram.PD_NODE
                                         ? shown
                                         : ClusterConfig.storedScheduler(
-                                                client,
-                                                Members.read(client).clusterId(),
-                                                scheduler),
+                                                client, client.members().clusterId(), scheduler),
                         null));
     }
 
+    /** Returns what pdctl interprets of a scheduler's settings. */
+    public static SchedulerConfig typed(Object config) {
+        return Json.convert(SchedulerConfig.class, config);
+    }
+
     private static Object config(PdClient client, String scheduler) {
-        String path = "/pd/api/v1/scheduler-config/" + scheduler + "/list";
         try {
-            return ClusterConfig.parse(client.get("get the settings of " + scheduler, path).body());
+            return ClusterConfig.parse(
+                    client.call(
+                                    "get the settings of " + scheduler,
+                                    SchedulingApi.CONFIG.at(scheduler))
+                            .body());
         } catch (CtlException e) {
             // The scheduler was just removed, or an older PD has no such endpoint for it.
             if (e.exit() == ExitCode.NOT_FOUND

@@ -5,6 +5,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.EtcdApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 
@@ -45,7 +46,7 @@ public record Metrics(List<String> lines) {
     public static Metrics read(PdClient client) {
         List<String> lines = new ArrayList<>();
         client.read(
-                new Request("get the metrics", "GET", "/metrics", null).local(),
+                new Request("get the metrics", EtcdApi.METRICS).local(),
                 body -> {
                     lines.clear();
                     BufferedReader text =

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,10 +8,15 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.OutageApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
@@ -28,6 +31,7 @@ import org.pdtoolkit.schedule.outage.RegionSink;
 import org.pdtoolkit.schedule.outage.StoreHealth;
 import org.pdtoolkit.schedule.outage.ToleranceCheck;
 import org.pdtoolkit.schedule.region.RegionRun;
+import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreKind;
 
@@ -264,22 +268,23 @@ public final class Outages {
 
     /** Like {@link #tolerance}, but returns null instead of downloading the regions. */
     public FaultTolerance serverTolerance() {
-        Object computed =
-                client.jsonIfServed("get the fault tolerance", API + "stores/fault-tolerance");
-        return computed == null ? null : OutageJson.tolerance(computed);
+        return client.getIfServed("get the fault tolerance", OutageApi.TOLERANCE)
+                .map(OutageApi.Tolerance::tolerance)
+                .orElse(null);
     }
 
     private OutageVerdict evaluate(Collection<Long> stores, Set<Long> notCounting) {
         if (firstStores == null && !client.connection().isOffline()) {
-            String path =
-                    "stores/ok-to-stop?heard_within_ms="
+            String query =
+                    "heard_within_ms="
                             + elapsedMillis()
                             + parameters("store_id", stores)
                             + parameters("may_stop", notCounting)
                             + parameters("may_stop", mayStop == null ? List.of() : mayStop);
-            Object computed = client.jsonIfServed("check the stores", API + path);
-            if (computed != null) {
-                return OutageJson.verdict(computed);
+            Optional<OutageApi.Verdict> computed =
+                    client.getIfServed("check the stores", OutageApi.OK_TO_STOP.query(query));
+            if (computed.isPresent()) {
+                return computed.get().verdict();
             }
         }
         OutageCheck check = new OutageCheck(facts(notCounting), stores, 0);
@@ -293,17 +298,22 @@ public final class Outages {
                 .collect(Collectors.joining());
     }
 
-    private Object get(String what, String path) {
-        return client.json("get " + what, API + path);
-    }
-
-    private List<?> list(String what, String path) {
-        return Fields.items(get(what, path));
-    }
-
     private ClusterFacts facts(Set<Long> notCounting) {
-        return OperatorSteps.facts(health(leaving(notCounting)), list("the operators", "operators"))
-                .with(ReplicationStatus.read(client).mode(), () -> RuleJson.read(client));
+        return OperatorSteps.facts(
+                        health(leaving(notCounting)),
+                        client.get("get the operators", SchedulingApi.OPERATORS))
+                .with(ReplicationStatus.read(client).mode(), () -> rules(client));
+    }
+
+    /** Returns all rules. While placement rules are off, one rule stands for max-replicas. */
+    public static List<Rule> rules(PdClient client) {
+        ConfigApi.Replication settings =
+                client.get("get the replication settings", ConfigApi.REPLICATION);
+        return settings.enablePlacementRules()
+                ? client.get("get the placement rules", RuleApi.RULES).stream()
+                        .map(rule -> rule.input().stored())
+                        .toList()
+                : List.of(Rule.of("pd", "default", Rule.Role.VOTER, (int) settings.maxReplicas()));
     }
 
     /** Returns the stores that are shutting down or that are about to be restarted. */
@@ -321,7 +331,7 @@ public final class Outages {
             // Another tool may have removed the eviction of a store that is still in maintenance.
             stores.addAll(StoreMaintenance.listIfPossible(client).keySet());
         }
-        schedulers.retainAll(list("the schedulers", "schedulers"));
+        schedulers.retainAll(client.get("get the schedulers", SchedulingApi.SCHEDULERS));
         for (LeaderEvictions.Eviction eviction : LeaderEvictions.read(client, schedulers)) {
             stores.add(Long.parseUnsignedLong(eviction.store()));
         }

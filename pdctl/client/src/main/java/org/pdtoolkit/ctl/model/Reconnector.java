@@ -5,6 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.EtcdApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -98,7 +101,7 @@ public final class Reconnector {
     private Map<Endpoint, String> others() {
         boolean secure = given.endpoints().stream().anyMatch(Reconnector::isSecure);
         Map<Endpoint, String> others = new LinkedHashMap<>();
-        for (Members.Member member : known.members()) {
+        for (MemberApi.Member member : known.members()) {
             MemberReport.endpoints(member.clientUrls()).stream()
                     .filter(endpoint -> !current.contains(endpoint))
                     .filter(endpoint -> !secure || isSecure(endpoint))
@@ -120,7 +123,7 @@ public final class Reconnector {
 
     private State state(List<Endpoint> endpoints) {
         try {
-            probe(endpoints).getLocal("confirm the quorum", Discovery.LINEARIZABLE_READ);
+            probe(endpoints).callLocal("confirm the quorum", EtcdApi.LINEARIZABLE_READ);
             return State.SERVES;
         } catch (CtlException e) {
             Cancellation.check();
@@ -136,7 +139,7 @@ public final class Reconnector {
 
     private boolean responds(List<Endpoint> endpoints) {
         try {
-            probe(endpoints).getLocal("ping", "/pd/api/v1/ping");
+            probe(endpoints).callLocal("ping", MemberApi.PING);
             return true;
         } catch (CtlException e) {
             Cancellation.check();

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.outage.ClusterFacts;
@@ -49,10 +49,6 @@ public record RegionStates(StoreLiveness stores, ClusterFacts facts) {
 
     /** Reads the setting {@code location-labels}. */
     public static List<String> locationLabels(PdClient client) {
-        String labels =
-                Json.text(
-                        client.json("get the settings", PdClient.API + "config/replicate"),
-                        "location-labels");
-        return labels.isEmpty() ? List.of() : List.of(labels.split(",", -1));
+        return client.get("get the settings", ConfigApi.REPLICATION).locationKeys();
     }
 }

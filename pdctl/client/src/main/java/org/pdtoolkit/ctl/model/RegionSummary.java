@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -30,7 +31,7 @@ public record RegionSummary(
         Map<List<Long>, List<Long>> combinations = new HashMap<>();
         client.read(
                 "get the regions",
-                "/pd/api/v1/regions",
+                RegionApi.REGIONS,
                 body -> {
                     regions.clear();
                     RegionScan.parse(

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -24,7 +25,7 @@ public enum ServerProgram {
         try {
             // The announced version is only a setting. This route reads no key, so no alarm fails
             // it.
-            client.getLocal("identify the server", MemberIdentity.PATH);
+            client.callLocal("identify the server", RaftApi.IDENTITY);
         } catch (CtlException e) {
             if (e.is(Reason.MISSING_ROUTE)) {
                 return PD_SERVER;

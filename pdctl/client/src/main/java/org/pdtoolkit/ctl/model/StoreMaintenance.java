@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import org.pdtoolkit.api.OutageApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -88,7 +89,7 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
     static StoreMaintenance of(PdClient client) {
         StoreMaintenance server = new ServerMaintenance(client);
         try {
-            client.get("get the stores in maintenance", ServerMaintenance.PATH);
+            client.call("get the stores in maintenance", OutageApi.MAINTENANCE);
             return server;
         } catch (CtlException e) {
             if (e.is(Reason.MISSING_ROUTE)) {

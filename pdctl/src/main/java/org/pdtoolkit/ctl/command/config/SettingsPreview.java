@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.command.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -76,8 +76,8 @@ final class SettingsPreview {
 
     /** Returns whether a step decides where peers belong, or how fast they get there. */
     private static boolean isChained(Step step) {
-        String path = step.request().path();
-        return path.matches(ApiCommands.CONFIG + "(/schedule)?")
+        return step.request().is(ConfigApi.SET)
+                || step.request().is(ConfigApi.SET_SCHEDULE)
                 || (step.stage().compareTo(Stage.STORE_LIMITS) >= 0
                         && step.stage().compareTo(Stage.REMOVE_LABELS) <= 0);
     }
@@ -92,9 +92,9 @@ final class SettingsPreview {
     private void forecast(List<Request> requests) {
         ChangePreview preview = call.preview(requests);
         unchecked.addAll(preview.unchecked());
-        warnings.addAll(Json.list(preview.tree(), "warnings"));
+        warnings.addAll(preview.outcome().warnings());
         lines.addAll(preview.lines());
-        forecast = preview.tree().get("forecast");
+        forecast = Json.tree(preview.outcome().forecast());
     }
 
     /** Returns whether the server has checked a request. Records a rejection with its line. */

@@ -37,7 +37,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Transport;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.tidb.Catalog;
@@ -207,7 +206,7 @@ final class ClusterCollector {
         }
         leader = patient.withEndpoints(endpoints);
         try {
-            new PdClient(given.withEndpoints(endpoints)).get("get the leader", Members.PATH);
+            new PdClient(given.withEndpoints(endpoints)).members();
         } catch (CtlException e) {
             Cancellation.check();
             leaderFailure = e.getMessage();

@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 
 /**
  * The blocking findings in responses of the explain endpoints: conditions that last until an
@@ -19,10 +18,10 @@ final class Obstacles {
     /**
      * Adds the findings of one response, which is {@code null} if the server has no such endpoint.
      */
-    void addAll(Object explanation) {
-        for (Object finding : Fields.items(explanation)) {
-            if (Fields.flagOrFalse(finding, "blocking")) {
-                add(Json.text(finding, "reason"), Json.text(finding, "next_step"));
+    void addAll(List<Finding> explanation) {
+        for (Finding finding : explanation) {
+            if (finding.blocks()) {
+                add(finding.reason(), finding.nextStep());
             }
         }
     }

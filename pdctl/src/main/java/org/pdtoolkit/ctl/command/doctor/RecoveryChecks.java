@@ -1,9 +1,8 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.List;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -27,14 +26,16 @@ final class RecoveryChecks {
      * Reports nothing once the GC hold has ended, because PD cannot tell when the steps are done.
      */
     void run() {
-        Object hold = cluster.find("the hold of the GC safe point", "gc/hold");
-        List<String> keyspaces =
-                Fields.listOrEmpty(hold, "keyspaces").stream().map(String::valueOf).toList();
+        GcApi.Hold hold = cluster.find("the hold of the GC safe point", GcApi.HOLD).orElse(null);
+        if (hold == null || hold.keyspaces() == null) {
+            return;
+        }
+        List<String> keyspaces = hold.keyspaces().stream().map(String::valueOf).toList();
         if (keyspaces.contains(Long.toString(GcStates.NO_KEYSPACE))) {
             report.warning(
                     CHECK,
                     "PD was recovered at "
-                            + Json.text(hold, "since")
+                            + hold.since()
                             + ", and may lack changes that TiKV and TiDB remember",
                     "restart the stores whose address or labels PD has lost,"
                             + " and repeat lost changes in TiDB with ALTER RESOURCE"

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.gc;
 
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -8,7 +10,6 @@ import org.pdtoolkit.ctl.client.Response;
 
 /** {@code gc-state correct}: corrects the stored values that are ahead of the timestamps. */
 final class GcCorrectCommand {
-    private static final String PATH = "/pd/api/v1/gc/future-timestamps";
 
     private GcCorrectCommand() {}
 
@@ -33,8 +34,8 @@ final class GcCorrectCommand {
     private static void correct(Invocation call) {
         Confirmation.ask(
                 call, "safe points that are ahead of the timestamps will go back", "correct");
-        String path = PATH + (call.flag("--force") ? "?force=true" : "");
-        Response response = call.client().delete("correct the stored timestamps", path);
+        Route<?> route = GcApi.CORRECT_TIMESTAMPS.query(call.flag("--force") ? "force=true" : "");
+        Response response = call.client().call("correct the stored timestamps", route);
         call.show(WriteResults.withMessage(response.message(), response.body().strip() + "\n"));
     }
 }

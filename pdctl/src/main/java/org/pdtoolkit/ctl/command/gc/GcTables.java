@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.GcApi.SafePoints;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.model.GcStates;
-import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
@@ -24,6 +25,7 @@ final class GcTables {
     GcTables(Invocation call) {
         boolean named =
                 call.isForPeople()
+                        || call.selectsTableColumn()
                         || call.settings().format() == Format.TABLE
                         || call.flag(GlobalOptions.NAMES);
         holders = named ? new GcHolders(call.client().connection()) : null;
@@ -37,15 +39,28 @@ final class GcTables {
     /** Returns the table for the response of {@code gc/safepoint}. */
     Table services(SafePoints points, Instant now) {
         List<List<String>> rows = new ArrayList<>();
-        String held = points.held() ? "withheld" : "";
-        rows.add(List.of("(GC safe point)", time(points.gc()), age(points.gc(), now), "", held));
-        for (SafePoints.Service one : points.services()) {
+        String held = points.gcSafePointHeld() ? "withheld" : "";
+        rows.add(
+                List.of(
+                        "(GC safe point)",
+                        time(points.gcSafePoint()),
+                        age(points.gcSafePoint(), now),
+                        "",
+                        held));
+        for (GcApi.ServiceSafePoint one : points.serviceGcSafePoints()) {
             long ttl = one.ttlSeconds(now);
             String note =
-                    one.id().equals(SafePoints.WORKER) ? "" : note(one.ts(), ttl, points.worker());
-            note = withOwner(note, one.id(), one.ts());
+                    one.serviceId().equals(SafePoints.WORKER)
+                            ? ""
+                            : note(one.safePoint(), ttl, points.worker());
+            note = withOwner(note, one.serviceId(), one.safePoint());
             rows.add(
-                    List.of(one.id(), time(one.ts()), age(one.ts(), now), Times.expiry(ttl), note));
+                    List.of(
+                            one.serviceId(),
+                            time(one.safePoint()),
+                            age(one.safePoint(), now),
+                            Times.expiry(ttl),
+                            note));
         }
         return new Table(List.of("SERVICE", "SAFE POINT", "AGE", "EXPIRES", "NOTE"), rows);
     }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -20,12 +22,10 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.live.TopSample.Alert;
 import org.pdtoolkit.ctl.command.live.TopSample.MemberRow;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
@@ -173,7 +173,7 @@ final class TopPoller {
 
     private List<MemberRow> members(ClusterState state) {
         List<MemberRow> rows = new ArrayList<>();
-        for (Members.Member member : state.members().members()) {
+        for (MemberApi.Member member : state.members().members()) {
             boolean healthy =
                     health.flatMap(all -> all.find(member.id()))
                             .map(MemberStates.Member::healthy)
@@ -203,7 +203,7 @@ final class TopPoller {
         }
         List<SchedulingBlock> blocks =
                 SchedulingStops.blocksInSettings(client, TemporarySettings.read(client));
-        for (Explanation.Finding stop : SchedulingStops.all(client, stores, blocks)) {
+        for (SchedulingApi.Finding stop : SchedulingStops.all(client, stores, blocks)) {
             alerts.add(new Alert(false, stop.reason()));
         }
         // The conditions above also stop every drain.
@@ -228,7 +228,7 @@ final class TopPoller {
         for (LeaderEvictions.Eviction each :
                 LeaderEvictions.read(
                         client,
-                        ClusterNames.schedulers(client),
+                        client.get("get the schedulers", SchedulingApi.SCHEDULERS),
                         name -> alerts.add(new Alert(false, name + ": evicted stores unknown")))) {
             evicted.add(each.store());
             byCause.computeIfAbsent(
@@ -305,7 +305,7 @@ final class TopPoller {
     }
 
     private double rate(ClusterState state) {
-        for (Members.Member member : state.members().members()) {
+        for (MemberApi.Member member : state.members().members()) {
             if (member.name().equals(state.members().leader()) && !member.clientUrls().isEmpty()) {
                 try {
                     return meter.rate(member.clientUrls());

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
@@ -21,7 +23,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.MemberHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -54,7 +55,7 @@ public final class HealthCommand {
         Supplier<ClusterHealth> health =
                 () ->
                         reported.orElseGet(
-                                () -> ClusterHealth.ofPings(MemberHealth.list(Json.parse(body))));
+                                () -> ClusterHealth.ofPings(Json.read(MemberApi.HEALTH, body)));
         call.show(new TabularResponse(body.strip() + "\n", tree -> table(health.get())));
         failIfUnhealthy(health.get(), call.flag(STRICT));
     }
@@ -79,7 +80,7 @@ public final class HealthCommand {
     }
 
     private static String pings(PdClient client) {
-        return client.get("get the member health", MemberHealth.PATH).body();
+        return client.call("get the member health", MemberApi.HEALTH).body();
     }
 
     /** Returns PD's own response if it agrees with the assessment, or else one of the same form. */
@@ -87,16 +88,28 @@ public final class HealthCommand {
         List<MemberHealth> entries =
                 health.members().stream()
                         .sorted(Comparator.comparing(member -> new BigInteger(member.id())))
-                        .map(m -> new MemberHealth(m.name(), m.id(), m.clientUrls(), m.healthy()))
+                        .map(m ->
+                                new MemberHealth(
+                                        m.name(),
+                                        Long.parseUnsignedLong(m.id()),
+                                        m.clientUrls(),
+                                        m.healthy()))
                         .toList();
         if (health.hasQuorum()) {
             // On pd-server, this request also fails if Raft has a leader but PD has none.
             String body = pings(client.preferring(health.endpoints()));
-            if (Set.copyOf(MemberHealth.list(Json.parse(body))).equals(Set.copyOf(entries))) {
+            if (Set.copyOf(Json.read(MemberApi.HEALTH, body)).equals(Set.copyOf(entries))) {
                 return body;
             }
         }
-        return Json.pretty(entries.stream().map(MemberHealth::json).toList());
+        return Json.pretty(
+                entries.stream()
+                        .map(one ->
+                                one.clientUrls().isEmpty()
+                                        ? new MemberHealth(
+                                                one.name(), one.memberId(), null, one.health())
+                                        : one)
+                        .toList());
     }
 
     private static void failIfUnhealthy(ClusterHealth health, boolean strict) {

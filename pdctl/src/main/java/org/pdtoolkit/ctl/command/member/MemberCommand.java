@@ -3,6 +3,8 @@ package org.pdtoolkit.ctl.command.member;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -10,10 +12,10 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.model.MemberReport;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code member}: lists and changes the members, and manages the leadership. */
@@ -70,7 +72,7 @@ public final class MemberCommand {
     }
 
     private static void leader(Invocation call) {
-        Response response = call.client().get("get the leader", "/pd/api/v1/leader");
+        Response response = call.client().call("get the leader", MemberApi.LEADER);
         if (call.isForPeople() && call.settings().format() == null) {
             call.show(new TabularResponse(response.body(), MemberCommand::leaderTable));
         } else {
@@ -79,7 +81,7 @@ public final class MemberCommand {
     }
 
     private static Table leaderTable(Object tree) {
-        Members.Member leader = Members.member(tree);
+        MemberApi.Member leader = Json.convert(MemberApi.Member.class, tree);
         return new Table(
                 List.of("NAME", "ID (HEX)", "CLIENT URLS"),
                 List.of(
@@ -97,10 +99,10 @@ public final class MemberCommand {
         }
         try {
             call.client()
-                    .post(
+                    .call(
                             "set the leader priority",
-                            "/pd/api/v1/members/name/" + ApiCommands.segment(name),
-                            "{\"leader-priority\":" + priority.toPlainString() + "}");
+                            MemberApi.SET_PRIORITY.at(name),
+                            new MemberApi.Priority(new JsonNumber(priority.toPlainString())));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }

@@ -1,13 +1,14 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberStopCheck;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 
 /** {@code member ok-to-stop}: checks that PD keeps its quorum if some members stop. */
 final class MemberOkToStop {
@@ -45,13 +46,11 @@ final class MemberOkToStop {
         MemberStates states = MemberStates.read(call.settings().connection());
         for (String name : call.arguments()) {
             if (states.members().stream().noneMatch(member -> member.label().equals(name))) {
-                List<Members.Member> known =
+                List<MemberApi.Member> known =
                         states.members().stream()
-                                .map(m ->
-                                        new Members.Member(
-                                                m.name(), m.id(), List.of(), 0, "", "", ""))
+                                .map(m -> MemberApi.Member.of(m.name(), m.id(), m.clientUrls()))
                                 .toList();
-                throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));
+                throw LeaderTransfer.unknownMember(name, Members.of(known));
             }
         }
         MemberStopCheck check = MemberStopCheck.read(call, states, call.arguments());

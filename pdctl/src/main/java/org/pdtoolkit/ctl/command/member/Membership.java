@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
-import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * The Raft membership, which unlike PD's member list distinguishes learners from voters. Also
@@ -45,24 +46,24 @@ record Membership(List<Listed> members) {
     }
 
     /** Returns one member's own list, which may be out of date. */
-    static Membership of(PeerView view) {
+    static Membership of(Peers view) {
         return new Membership(
-                view.peers().stream()
+                view.members().stream()
                         .map(peer ->
                                 new Listed(
-                                        peer.id(),
+                                        peer.memberId(),
                                         peer.name(),
-                                        peer.storedUrls(),
-                                        peer.clientUrls(),
-                                        peer.learner()))
+                                        peer.peerUrls().stream().sorted().toList(),
+                                        peer.clientUrls().stream().sorted().toList(),
+                                        peer.isLearner()))
                         .sorted(Comparator.comparing(Listed::name))
                         .toList());
     }
 
     /** Returns the ids of the members that PD reports as not responding. */
     static Set<String> unhealthyIds(PdClient client) {
-        return MemberHealth.read(client).stream()
-                .filter(member -> !member.healthy())
+        return ClusterHealth.pings(client).stream()
+                .filter(member -> !member.health())
                 .map(MemberHealth::id)
                 .collect(Collectors.toSet());
     }

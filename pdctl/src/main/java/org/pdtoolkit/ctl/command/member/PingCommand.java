@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -48,7 +49,7 @@ public final class PingCommand {
     }
 
     private static Response ping(PdClient client) {
-        return client.getLocal("ping PD", "/pd/api/v1/ping");
+        return client.callLocal("ping PD", MemberApi.PING);
     }
 
     private static int count(String text) {

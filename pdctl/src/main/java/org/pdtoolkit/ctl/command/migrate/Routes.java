@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
 import java.util.List;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.LeaderRpc;
@@ -36,7 +37,7 @@ final class Routes {
 
     /** Scans all regions. */
     static Scan scan(LiveCluster cluster) {
-        return cluster.find("/pd/api/v1/stores") == null
+        return !cluster.serves(StoreApi.STORES)
                 ? new Scan(KeyRanges.all(), 0)
                 : scan(cluster.client(), KeyRanges.all());
     }

@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -22,7 +24,6 @@ import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
 import org.pdtoolkit.ctl.model.Discovery;
 import org.pdtoolkit.ctl.model.HistoryGroup;
-import org.pdtoolkit.ctl.model.MemberHealth;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
@@ -33,7 +34,6 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 /** Sends the requests of {@code recover}, and collects the observations for {@link Verdict}. */
 final class Survey {
     private static final String RAFT_STATE = "pd_server_etcd_state";
-    private static final String CLUSTER_STATUS = "/pd/api/v1/cluster/status";
 
     private final Connection connection;
     private final Connection quick;
@@ -153,9 +153,9 @@ final class Survey {
     /** A leader of pd-server also responds "not bootstrapped" while it loads its stores. */
     private static boolean neverBootstrapped(PdClient client) {
         try {
-            Object status = Json.parse(client.get("get the cluster status", CLUSTER_STATUS).body());
-            return Json.text(status, "raft_bootstrap_time").startsWith("0001-")
-                    && Json.text(status, "is_initialized").equals("false");
+            ClusterApi.ClusterStatus status =
+                    client.get("get the cluster status", ClusterApi.STATUS);
+            return status.raftBootstrapTime().startsWith("0001-") && !status.isInitialized();
         } catch (CtlException e) {
             Cancellation.check();
             return false;
@@ -220,9 +220,11 @@ final class Survey {
         }
         List<NoResponse> alive = new ArrayList<>();
         try {
-            for (MemberHealth entry : MemberHealth.readLocal(clientOf(group.reports().get(0)))) {
+            for (MemberHealth entry :
+                    clientOf(group.reports().get(0))
+                            .getLocal("get the members", MemberApi.HEALTH)) {
                 for (String url : entry.clientUrls()) {
-                    if (doubtful.contains(url) && entry.healthy()) {
+                    if (doubtful.contains(url) && entry.health()) {
                         String message = url + " responds to another member, but not to pdctl";
                         alive.add(new NoResponse(url, NoResponse.Evidence.RUNNING, message, ""));
                     }

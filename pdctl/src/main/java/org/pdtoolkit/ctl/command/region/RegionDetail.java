@@ -3,10 +3,10 @@ package org.pdtoolkit.ctl.command.region;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.Cancellation;
-import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
@@ -107,9 +107,7 @@ final class RegionDetail {
                 () ->
                         OperatorText.rows(
                                         call.failFastClient()
-                                                .json(
-                                                        "get the operators",
-                                                        PdClient.API + "operators"))
+                                                .get("get the operators", SchedulingApi.OPERATORS))
                                 .stream()
                                 .filter(row -> row.get(0).equals(id))
                                 .map(row -> row.get(1))

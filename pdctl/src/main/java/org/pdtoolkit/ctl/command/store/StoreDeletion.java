@@ -3,12 +3,14 @@ package org.pdtoolkit.ctl.command.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.DryRunApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.preview.ChangePreview;
 import org.pdtoolkit.ctl.preview.Effect;
@@ -16,7 +18,6 @@ import org.pdtoolkit.ctl.text.Words;
 
 /** {@code store delete}: takes one or several stores offline. */
 final class StoreDeletion {
-    private static final String REPLICATION = "/pd/api/v1/config/replicate";
 
     private StoreDeletion() {}
 
@@ -27,8 +28,10 @@ final class StoreDeletion {
         List<String> ids = storeIds.stream().distinct().toList();
         List<Request> requests = new ArrayList<>();
         for (String id : ids) {
-            String path = StoreCommand.STORE + id + (destroyed ? "?force=true" : "");
-            requests.add(new Request("delete store " + id, "DELETE", path, null));
+            requests.add(
+                    new Request(
+                            "delete store " + id,
+                            StoreApi.DELETE.at(id).query(destroyed ? "force=true" : "")));
         }
         call.predict(() -> ids.stream().map(id -> effect(call, id)).toList());
         call.stopIfDryRun(requests);
@@ -55,8 +58,9 @@ final class StoreDeletion {
     /** Fails before the first request if PD would reject a later one. */
     private static void checkTogether(
             Invocation call, List<String> ids, List<Request> requests, boolean destroyed) {
-        Object report = call.client(ChangePreview.TIMEOUT).validate(List.of(), requests);
-        if (report instanceof Map<?, ?> fields && fields.containsKey("forecast")) {
+        DryRunApi.Validation validation =
+                call.client(ChangePreview.TIMEOUT).validate(List.of(), requests);
+        if (validation != null && validation.complete()) {
             return;
         }
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
@@ -69,9 +73,7 @@ final class StoreDeletion {
             left += holdsReplicas && !named ? 1 : 0;
             tikv |= holdsReplicas && named;
         }
-        long wanted =
-                Fields.unsigned(
-                        call.client().json("get the settings", REPLICATION), "max-replicas");
+        long wanted = call.client().get("get the settings", ConfigApi.REPLICATION).maxReplicas();
         if (tikv && !destroyed && left < wanted) {
             throw new CtlException(
                     ExitCode.FAILED,

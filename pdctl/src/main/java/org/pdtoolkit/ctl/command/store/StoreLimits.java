@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.DependentValues;
@@ -21,7 +22,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** {@code store limit}: shows and sets how many peers a store may add and remove per minute. */
 final class StoreLimits {
-    private static final String LIMITS = StoreCommand.STORES + "/limit";
+
     private static final List<String> TYPES = List.of("add-peer", "remove-peer");
     private static final String ALL = "all";
     private static final String EXAMPLE = "for example: pdctl store limit 1 30 add-peer";
@@ -90,9 +91,12 @@ final class StoreLimits {
             call.note("no RATE was given, so no limit is changed");
         }
         if (words.size() <= 1) {
-            String query = type.isEmpty() ? "" : "?type=" + type;
+            String query = type.isEmpty() ? "" : "type=" + type;
             ApiCommands.show(
-                    call, "get the store limits", LIMITS + query, HotspotTables::fromStoreToMetric);
+                    call,
+                    "get the store limits",
+                    StoreApi.LIMITS.query(query),
+                    HotspotTables::fromStoreToMetric);
             return;
         }
         JsonNumber rate = rate(words.removeLast());
@@ -111,7 +115,7 @@ final class StoreLimits {
             WriteResults.post(
                     call,
                     "set the store limit",
-                    StoreCommand.STORE + StoreCommand.id(whom) + "/limit",
+                    StoreApi.SET_LIMIT.at(StoreCommand.id(whom)),
                     body);
             return;
         }
@@ -129,7 +133,7 @@ final class StoreLimits {
             requireMatchingStore(call, labels);
             body.put("labels", labels);
         }
-        WriteResults.post(call, "set the store limit", LIMITS, body);
+        WriteResults.post(call, "set the store limit", StoreApi.SET_LIMITS, body);
     }
 
     /** Removes the final TYPE from the arguments and returns it, or returns an empty string. */

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -16,7 +17,6 @@ import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -72,8 +72,7 @@ final class StoreRestartCommand {
         Duration limit = Poller.limit(call, MaintenanceSteps.DEFAULT_LIMIT);
         List<Long> named =
                 StoreSelection.isEmpty(call) ? List.of() : StoreSelection.read(call, EXAMPLE);
-        Members members =
-                Members.parse(call.client().get("get the cluster id", Members.PATH).body());
+        Members members = call.client().members();
         Map<Long, StoreStatus> all = StoreStatus.readAll(call.client());
         try (RestartJournal journal =
                 RestartJournal.open(call.session().console(), members.clusterId())) {
