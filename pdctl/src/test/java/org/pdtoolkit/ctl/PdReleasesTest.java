@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.TsoMeter;
 import org.pdtoolkit.units.PdRelease;
 
@@ -172,7 +171,7 @@ class PdReleasesTest {
                             .replaceAll("(\"deploy_path\": \")[^\"]*", "$1");
             lines.add(route + " " + response.status() + " " + body);
         }
-        String version = Members.read(pd.client()).members().get(0).version();
+        String version = pd.client().members().members().get(0).version();
         String series = PdRelease.parse(version).orElseThrow().series();
         Files.write(Files.createDirectories(SAMPLES).resolve(series + ".txt"), lines);
     }

@@ -23,7 +23,6 @@ import org.pdtoolkit.ctl.client.Transport;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.LeaderRpc;
-import org.pdtoolkit.ctl.model.Members;
 
 /** A real pd-server with three stores and region 100, led by store 1. */
 final class ReleasedPd implements AutoCloseable {
@@ -76,14 +75,14 @@ final class ReleasedPd implements AutoCloseable {
 
     /** Bootstraps the cluster, and returns when PD has evicted store 3, which is slow. */
     void fill() {
-        await(() -> !Members.read(client).leader().isEmpty());
+        await(() -> !client.members().leader().isEmpty());
         call("Bootstrap", proto(2, store(1), 3, proto(1, 100, 4, proto(1, 1, 2, 1), 5, peer(1))));
         for (int id = 1; id <= 3; id++) {
             call("PutStore", proto(2, store(id)));
         }
         await(() -> {
             heartbeats();
-            return ClusterNames.schedulers(client).contains("balance-hot-region-scheduler");
+            return client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains("balance-hot-region-scheduler");
         });
         Cli.run("-u", url, "scheduler", "add", PdReleasesTest.SLOW);
         await(() -> {
@@ -95,7 +94,7 @@ final class ReleasedPd implements AutoCloseable {
     String slowRecord() {
         return Json.compact(
                 ClusterConfig.storedScheduler(
-                        client, Members.read(client).clusterId(), PdReleasesTest.SLOW));
+                        client, client.members().clusterId(), PdReleasesTest.SLOW));
     }
 
     private void heartbeats() {
@@ -105,7 +104,7 @@ final class ReleasedPd implements AutoCloseable {
                     "StoreHeartbeat",
                     proto(2, proto(1, id, 2, 1L << 40, 3, 1L << 39, 22, id == 3 ? 100 : 1)));
         }
-        byte[] header = proto(1, Long.parseUnsignedLong(Members.read(client).clusterId()));
+        byte[] header = proto(1, Long.parseUnsignedLong(client.members().clusterId()));
         byte[] region = proto(1, 100, 4, proto(1, 5, 2, 2), 5, peer(1), 5, peer(2), 5, peer(3));
         new GrpcCall(connection)
                 .upload(

@@ -12,7 +12,7 @@ public final class MemberApi {
             Route.of("GET", V1 + "members").returning(Members.class);
     public static final Route<Member> LEADER =
             Route.of("GET", V1 + "leader").returning(Member.class);
-    public static final Route<Object> SET_PRIORITY = Route.of("POST", V1 + "members/name/{name}");
+    public static final Route<Object> SET_PRIORITY = Route.of("POST", V1 + "members/name/{name}").taking(Priority.class);
     public static final Route<Object> DELETE_BY_NAME =
             Route.of("DELETE", V1 + "members/name/{name}");
     public static final Route<Object> DELETE_BY_ID = Route.of("DELETE", V1 + "members/id/{id}");
@@ -26,14 +26,17 @@ public final class MemberApi {
             Route.of("GET", "/pd/health").listing(MemberHealth.class);
     public static final Route<Object> PING = Route.of("GET", V1 + "ping");
     public static final Route<Object> OLD_PING = Route.of("GET", "/pd/ping");
-    public static final Route<Object> VERSION = Route.of("GET", V1 + "version");
+    public static final Route<Version> VERSION = Route.of("GET", V1 + "version").returning(Version.class);
     public static final Route<BuildStatus> STATUS =
             Route.of("GET", V1 + "status").returning(BuildStatus.class);
     public static final Route<Object> READY = Route.of("GET", V2 + "ready");
     public static final Route<Object> LIVEZ = Route.of("GET", V2 + "livez");
     public static final Route<Object> READYZ = Route.of("GET", V2 + "readyz");
 
-    private MemberApi() {}
+    /** Only pd-server serves this route, and only in microservice mode. */
+public static final Route<Object> SERVICE_MEMBERS = Route.of("GET", V2 + "ms/members/{service}");
+
+private MemberApi() {}
 
     /**
      * A PD member. Every field is absent for an allocator without a leader.
@@ -129,4 +132,10 @@ public final class MemberApi {
             String gitHash,
             long startTimestamp,
             @Added String kernelType) {}
+
+/** The request that sets a leader priority: a number, of which PD drops the fraction. */
+public record Priority(@Named("leader-priority") Object leaderPriority) {}
+
+/** The version that a member announces. Only some releases of pd-server fill in the rest. */
+public record Version(String version, @Added String buildTime, @Added String hash, @Added String branch) {}
 }

@@ -1,5 +1,10 @@
 package org.pdtoolkit.api;
 
+import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
 import static org.pdtoolkit.api.Route.V1;
 
 import java.util.HexFormat;
@@ -11,24 +16,23 @@ import org.pdtoolkit.schedule.region.RegionRun;
 
 /** The regions, and statistics about them. */
 public final class RegionApi {
-    public static final Route<Object> REGIONS = Route.of("GET", V1 + "regions");
+    public static final Route<Regions> REGIONS = Route.of("GET", V1 + "regions").returning(Regions.class);
     public static final Route<RegionCount> COUNT =
             Route.of("GET", V1 + "regions/count").returning(RegionCount.class);
-    public static final Route<Object> BY_ID = Route.of("GET", V1 + "region/id/{id}");
-    public static final Route<Object> BY_KEY = Route.of("GET", V1 + "region/key/{%key}");
-    public static final Route<Object> SCAN = Route.of("GET", V1 + "regions/key");
-    public static final Route<Object> QUERY = Route.of("GET", V1 + "regions/query");
-    public static final Route<Object> OF_STORE = Route.of("GET", V1 + "regions/store/{id}");
-    public static final Route<Object> OF_KEYSPACE =
-            Route.of("GET", V1 + "regions/keyspace/id/{id}");
-    public static final Route<Object> SIBLINGS = Route.of("GET", V1 + "regions/sibling/{id}");
-    public static final Route<Object> TOP = Route.of("GET", V1 + "regions/{measure}");
-    public static final Route<Object> CHECK = Route.of("GET", V1 + "regions/check/{condition}");
+    public static final Route<RegionInfo> BY_ID = Route.of("GET", V1 + "region/id/{id}").returning(RegionInfo.class);
+    public static final Route<RegionInfo> BY_KEY = Route.of("GET", V1 + "region/key/{%key}").returning(RegionInfo.class);
+    public static final Route<Regions> SCAN = Route.of("GET", V1 + "regions/key").returning(Regions.class);
+    public static final Route<Regions> QUERY = Route.of("GET", V1 + "regions/query").returning(Regions.class);
+    public static final Route<Regions> OF_STORE = Route.of("GET", V1 + "regions/store/{id}").returning(Regions.class);
+    public static final Route<Regions> OF_KEYSPACE = Route.of("GET", V1 + "regions/keyspace/id/{id}").returning(Regions.class);
+    public static final Route<Regions> SIBLINGS = Route.of("GET", V1 + "regions/sibling/{id}").returning(Regions.class);
+    public static final Route<Regions> TOP = Route.of("GET", V1 + "regions/{measure}").returning(Regions.class);
+    public static final Route<Regions> CHECK = Route.of("GET", V1 + "regions/check/{condition}").returning(Regions.class);
     public static final Route<Object> SIZE_HISTOGRAM =
             Route.of("GET", V1 + "regions/check/hist-size");
     public static final Route<Object> KEYS_HISTOGRAM =
             Route.of("GET", V1 + "regions/check/hist-keys");
-    public static final Route<Object> HOLES = Route.of("GET", V1 + "regions/range-holes");
+    public static final Route<List<List<String>>> HOLES = Route.of("GET", V1 + "regions/range-holes").listingLists();
     public static final Route<Repairs> REPAIRS =
             Route.of("GET", V1 + "regions/repairs").returning(Repairs.class);
     public static final Route<String> REPLICATED =
@@ -50,7 +54,20 @@ public final class RegionApi {
 
     private RegionApi() {}
 
-    /** The number of regions. The list is always null. */
+    /** Streams a list of regions, and returns the counts beside it. */
+    public static Regions stream(InputStream body, ApiJson.Elements regions) throws IOException {
+        return ApiJson.stream(Regions.class, "regions", body, regions);
+    }
+
+    /** Streams a response of {@link #RANGE_STATS}. */
+public static void forEachRun(InputStream body, Consumer<RegionRun> action) throws IOException {
+ApiJson.stream(Runs.class, "ranges", body, in -> {
+action.accept(ApiJson.read(Run.class, in).run());
+return true;
+});
+}
+
+/** The number of regions. The list is always null. */
     public record RegionCount(long count, @Added List<Object> regions) {}
 
     /**
@@ -128,8 +145,74 @@ public final class RegionApi {
         public RegionRun run() {
             KeySpan span =
                     new KeySpan(
-                            Bytes.wrap(HEX.parseHex(startKey)), Bytes.wrap(HEX.parseHex(endKey)));
+                            key("start_key", startKey), key("end_key", endKey));
             return new RegionRun(span, count, unreported, sizeMib, keys, writeRate, readRate);
+        }
+    }
+
+    /**
+     * A list of regions, which both programs stream.
+     *
+     * @param matched for {@link #QUERY}, the regions that passed the filter
+     * @param unreported for {@link #QUERY}, the examined regions of which there is no heartbeat
+     * @param stores for {@link #OF_STORE}, the number of stores that the list covers
+     */
+    public record Regions(long count, @Nullable Long matched, @Nullable Long unreported, @Nullable Long stores, List<RegionInfo> regions) {}
+
+    /**
+     * A region, with its keys in hex and its size in MiB. The server has a writer of its own for
+     * it, {@code RegionJson}, because a list may have millions.
+     *
+     * @param samePlacement how many regions this one stands for, with the parameter {@code
+     *     distinct}. It then has only its id and its peers
+     */
+    public record RegionInfo(@Unsigned long id, @Nullable String startKey, @Nullable String endKey, @Nullable RegionEpoch epoch, @Omitted List<RegionPeer> peers, @Nullable RegionPeer leader, @Omitted List<DownPeer> downPeers, @Omitted List<RegionPeer> pendingPeers, @Added long cpuUsage, @Added long writtenBytes, @Added long readBytes, @Nullable Long approximateSize, @Added long approximateKeys, @Omitted long samePlacement) {
+        public RegionInfo {
+            if (samePlacement == 0 && (startKey == null || endKey == null || approximateSize == null)) {
+                throw InvalidJsonException.missing(startKey == null ? "start_key" : endKey == null ? "end_key" : "approximate_size");
+            }
+        }
+
+        /** Returns the region in the scheduler's type. */
+        public Region region() {
+            Region.Builder region = Region.builder(id).span(startKey == null ? KeySpan.ALL : new KeySpan(key("start_key", startKey), key("end_key", endKey)));
+            List<Peer> all = new ArrayList<>(peers.size());
+            peers.forEach(peer -> all.add(peer.peer()));
+            region.peers(all).leader(leader == null || leader.id == 0 && leader.storeId == 0 ? null : leader.peer());
+            pendingPeers.forEach(peer -> region.pending(peer.peer()));
+            downPeers.forEach(down -> region.down(down.peer.peer(), down.downSeconds));
+            long size = approximateSize == null ? 0 : approximateSize;
+            return region.epoch(epoch == null ? new Epoch(0, 0) : new Epoch(epoch.version, epoch.confVer)).flow(new RegionFlow(size, approximateKeys, writtenBytes, 0, readBytes, 0, 0, cpuUsage, 0)).build();
+        }
+    }
+
+    /** The counters of a region's changes of peers, and of its splits and merges. */
+    public record RegionEpoch(@Omitted long confVer, @Omitted long version) {}
+
+    /**
+     * A peer of a region. The leader of a region that has none has no ids.
+     *
+     * @param role a value of {@code metapb.PeerRole}
+     */
+    public record RegionPeer(@Omitted @Unsigned long id, @Omitted @Unsigned long storeId, @Omitted int role, @Omitted boolean isLearner, @Omitted boolean isWitness) {
+        private static final List<PeerRole> ROLES = List.of(PeerRole.values());
+
+        Peer peer() {
+            if (role < 0 || role >= ROLES.size()) {
+                throw InvalidJsonException.mistyped("role", Integer.toString(role), "a peer role");
+            }
+            return new Peer(id, storeId, isLearner ? PeerRole.LEARNER : ROLES.get(role), isWitness);
+        }
+    }
+
+    /** A peer that its leader has not heard from. */
+    public record DownPeer(RegionPeer peer, @Omitted long downSeconds) {}
+
+    private static Bytes key(String field, String hex) {
+        try {
+            return Bytes.wrap(HexFormat.of().parseHex(hex));
+        } catch (IllegalArgumentException e) {
+            throw InvalidJsonException.mistyped(field, ApiJson.write(hex), "a key in hex");
         }
     }
 }

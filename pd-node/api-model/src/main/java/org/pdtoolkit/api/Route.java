@@ -53,28 +53,38 @@ public final class Route<T> {
         return new Route<>(method, path, Shape.LIST, type, request);
     }
 
-    <R> Route<Map<String, R>> mapping(Class<R> type) {
+    /** For a list of lists of strings. */
+Route<List<List<String>>> listingLists() {
+return new Route<>(method, path, Shape.LIST, List.class, request);
+}
+
+<R> Route<Map<String, R>> mapping(Class<R> type) {
         return new Route<>(method, path, Shape.MAP, type, request);
     }
 
-    Route<T> taking(Class<?> body) {
+    /** Returns the route with its response as a tree, for a caller that treats all fields alike. */
+public Route<Object> raw() {
+return new Route<>(method, path, Shape.ONE, Object.class, request);
+}
+
+Route<T> taking(Class<?> body) {
         return new Route<>(method, path, shape, response, body);
     }
 
     /** Fills the placeholders in their order. Percent-encodes each value; a long is unsigned. */
     public Route<T> at(Object... values) {
-        StringBuilder filled = new StringBuilder(path);
-        for (Object value : values) {
-            int open = filled.indexOf("{");
-            filled.replace(
-                    open,
-                    filled.indexOf("}", open) + 1,
-                    value instanceof Long id
-                            ? Long.toUnsignedString(id)
-                            : encode(value.toString()));
-        }
-        return new Route<>(method, filled.toString(), shape, response, request);
-    }
+Route<T> filled = this;
+for (Object value : values) {
+filled = filled.atEncoded(value instanceof Long id ? Long.toUnsignedString(id) : encode(value.toString()));
+}
+return filled;
+}
+
+/** Fills the first placeholder with a value that is already encoded. */
+public Route<T> atEncoded(String value) {
+String filled = path.substring(0, path.indexOf('{')) + value + path.substring(path.indexOf('}') + 1);
+return new Route<>(method, filled, shape, response, request);
+}
 
     /** Percent-encodes a path segment or the value of a parameter. */
     public static String encode(String text) {

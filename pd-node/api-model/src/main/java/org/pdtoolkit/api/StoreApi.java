@@ -34,7 +34,10 @@ public final class StoreApi {
     public static final Route<Stores> WITH_LABEL =
             Route.of("GET", V1 + "labels/stores").returning(Stores.class);
 
-    private StoreApi() {}
+    /** On the status port of a TiFlash store. The response is one word. */
+public static final Route<Object> TIFLASH_STATUS = Route.of("GET", "/tiflash/store-status");
+
+private StoreApi() {}
 
     /**
      * A list of stores.
@@ -47,7 +50,12 @@ public final class StoreApi {
             long count,
             List<Store> stores,
             @Nullable List<UnregisteredStore> unregisteredStores,
-            @Omitted List<RefusedStore> refusedStores) {}
+            @Omitted List<RefusedStore> refusedStores) {
+/** Returns the unregistered stores that the response names. */
+public List<UnregisteredStore> unregistered() {
+return unregisteredStores == null ? List.of() : unregisteredStores;
+}
+}
 
     /** A store. Source: {@code BuildStoreInfo} in PD's {@code pkg/response/store.go}. */
     public record Store(StoreMeta store, StoreStatistics status) {}

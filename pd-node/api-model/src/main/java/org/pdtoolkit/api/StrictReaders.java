@@ -122,8 +122,10 @@ final class StrictReaders extends ReaderWriterModifier {
         String expected = "an integer";
         try {
             if (type == long.class || type == Long.class) {
-                String text = in.getText();
-                return text.startsWith("-") ? Long.parseLong(text) : Long.parseUnsignedLong(text);
+                if (in.hasToken(JsonToken.VALUE_NUMBER_INT) && in.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
+return in.getLongValue();
+}
+String text = in.getText(); return text.startsWith("-") ? Long.parseLong(text) : Long.parseUnsignedLong(text);
             } else if (type == int.class || type == Integer.class) {
                 return Integer.parseInt(in.getText());
             } else if (type == double.class || type == Double.class) {
@@ -155,7 +157,7 @@ final class StrictReaders extends ReaderWriterModifier {
 
     private static InvalidJsonException mistyped(JsonParser in, String expected)
             throws IOException {
-        String json = ApiJson.write(ApiJson.tree(in));
+        String json = in.currentToken() == null ? "nothing" : ApiJson.write(ApiJson.tree(in));
         JsonStreamContext parent = in.getParsingContext();
         while (parent.inArray()) {
             parent = parent.getParent();

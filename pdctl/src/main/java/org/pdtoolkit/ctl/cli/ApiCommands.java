@@ -19,7 +19,7 @@ import org.pdtoolkit.ctl.render.View;
  * do.
  */
 public final class ApiCommands {
-    public static final String CONFIG = "/pd/api/v1/config";
+
 
     private ApiCommands() {}
 
@@ -28,12 +28,12 @@ public final class ApiCommands {
      *
      * @param what describes the request in error messages, such as "get the members"
      */
-    public static CommandNode node(String name, String summary, String what, String path) {
-        return CommandNode.command(name, summary, call -> show(call, what, path));
+    public static CommandNode node(String name, String summary, String what, Route<?> route) {
+        return CommandNode.command(name, summary, call -> show(call, what, route));
     }
 
-    public static void show(Invocation call, String what, String path) {
-        show(call, call.client().get(what, path));
+    public static void show(Invocation call, String what, Route<?> route) {
+        show(call, call.client().call(what, route));
     }
 
     public static void show(Invocation call, Request request) {
@@ -46,8 +46,8 @@ public final class ApiCommands {
 
     /** Prints the response of a GET request, using {@code columns} for the table format. */
     public static void show(
-            Invocation call, String what, String path, Function<Object, Table> columns) {
-        call.show(new TabularResponse(call.client().get(what, path).body() + "\n", columns));
+            Invocation call, String what, Route<?> route, Function<Object, Table> columns) {
+        call.show(new TabularResponse(call.client().call(what, route).body() + "\n", columns));
     }
 
     /** Returns a copy of the JSON tree with all object keys sorted, as Go serializes maps. */
@@ -62,10 +62,7 @@ public final class ApiCommands {
                 : tree;
     }
 
-    /** Percent-encodes one URL path segment. */
-    public static String segment(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
+
 
     /**
      * Sends a GET request to an endpoint that only pd-node serves (upstream's pd-server does not),
@@ -73,9 +70,9 @@ public final class ApiCommands {
      *
      * @param what a plural noun for the returned records, used in error messages
      */
-    public static String getPdNodeOnly(Invocation call, String what, String path) {
+    public static String getPdNodeOnly(Invocation call, String what, Route<?> route) {
         try {
-            return call.client().get("get the " + what, path).body() + "\n";
+            return call.client().call("get the " + what, route).body() + "\n";
         } catch (CtlException e) {
             throw e.is(Reason.MISSING_ROUTE)
                     ? new CtlException(

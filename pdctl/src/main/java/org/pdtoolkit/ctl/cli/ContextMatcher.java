@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.cli;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -12,7 +14,6 @@ import java.util.Set;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.model.Members;
 
 /**
  * Finds the protected context of the cluster that a command reaches, however the command spells its
@@ -43,7 +44,7 @@ public final class ContextMatcher {
         }
         Members members;
         try {
-            members = Members.parse(call.client().get("get the cluster id", Members.PATH).body());
+            members = call.client().members();
         } catch (CtlException e) {
             if (e.exit() == ExitCode.INTERRUPTED) {
                 throw e;
@@ -92,7 +93,7 @@ public final class ContextMatcher {
     private Optional<String> match(List<String> names, List<Endpoint> given, Members members) {
         List<Endpoint> reached = new ArrayList<>(given);
         if (members != null) {
-            for (Members.Member member : members.members()) {
+            for (MemberApi.Member member : members.members()) {
                 member.clientUrls().forEach(url -> reached.addAll(parsed(url)));
             }
         }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.cli;
 
+import org.pdtoolkit.api.SchedulingApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,11 +13,11 @@ import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** Shows an explanation. The next steps follow the table, so that commands are not wrapped. */
-public record ExplanationView(String raw, List<Explanation.Finding> findings)
+public record ExplanationView(String raw, List<SchedulingApi.Finding> findings)
         implements TableView, NamedView {
     /** Parses a response of an explain endpoint. */
     public static ExplanationView of(String raw) {
-        return new ExplanationView(raw, Explanation.parse(raw).findings());
+        return new ExplanationView(raw, Json.read(SchedulingApi.EXPLAIN_STORE, raw));
     }
 
     @Override
@@ -39,9 +40,9 @@ public record ExplanationView(String raw, List<Explanation.Finding> findings)
     @Override
     public Table table() {
         List<List<String>> rows = new ArrayList<>();
-        for (Explanation.Finding finding : findings) {
-            String reason = (finding.blocking() ? "STUCK: " : "") + finding.reason();
-            rows.add(List.of(finding.who(), reason, finding.store()));
+        for (SchedulingApi.Finding finding : findings) {
+            String reason = (finding.blocks() ? "STUCK: " : "") + finding.reason();
+            rows.add(List.of(finding.who(), reason, finding.store() == 0 ? "" : Long.toUnsignedString(finding.store())));
         }
         return new Table(List.of("WHO", "REASON", "STORE"), rows);
     }
@@ -53,7 +54,7 @@ public record ExplanationView(String raw, List<Explanation.Finding> findings)
         }
         String steps =
                 findings.stream()
-                        .map(Explanation.Finding::nextStep)
+                        .map(SchedulingApi.Finding::nextStep)
                         .filter(step -> !step.isEmpty())
                         .distinct()
                         .map(step ->

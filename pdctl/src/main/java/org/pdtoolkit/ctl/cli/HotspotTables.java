@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.cli;
 
+import org.pdtoolkit.api.HotApi.HotPeer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,36 +28,11 @@ public final class HotspotTables {
      * Returns a table with one row per hot region, hottest first, although PD's response lists a
      * region once for each of its peers.
      */
-    public static Table hotRegions(Object page, TableNames names) {
-        Map<String, Object> regions = new LinkedHashMap<>();
-        for (String role : List.of("as_leader", "as_peer")) {
-            if (Json.field(page, role) instanceof Map<?, ?> stores) {
-                for (Object store : stores.values()) {
-                    for (Object region : Json.list(store, "statistics")) {
-                        regions.merge(
-                                Json.text(region, "region_id"),
-                                region,
-                                (known, other) -> leads(other) ? other : known);
-                    }
-                }
-            }
-        }
-        List<Object> hottest = new ArrayList<>(regions.values());
-        hottest.sort(Comparator.comparingDouble(region -> -bytes(region)));
-        List<List<String>> rows = new ArrayList<>();
-        for (Object region : hottest) {
-            List<String> stores = new ArrayList<>();
-            Json.list(region, "stores").forEach(store -> stores.add(store.toString()));
-            rows.add(
-                    List.of(
-                            Json.text(region, "region_id"),
-                            leads(region) ? Json.text(region, "store_id") : "",
-                            String.join(",", stores),
-                            Json.text(region, "flow_bytes"),
-                            Json.text(region, "flow_keys"),
-                            Json.text(region, "flow_query"),
-                            Json.text(region, "hot_degree")));
-        }
+    public static Table hotRegions(List<HotPeer> hottest, TableNames names) {
+List<List<String>> rows = new ArrayList<>();
+for (HotPeer peer : hottest) {
+rows.add(List.of(Long.toUnsignedString(peer.regionId()), peer.isLeader() ? Long.toUnsignedString(peer.storeId()) : "", peer.stores().stream().map(Long::toUnsignedString).collect(Collectors.joining(",")), JsonNumber.of(peer.flowBytes()).text(), JsonNumber.of(peer.flowKeys()).text(), JsonNumber.of(peer.flowQuery()).text(), Long.toString(peer.hotDegree())));
+}
         if (rows.stream().allMatch(row -> names.startOfRegion(row.get(0)).isEmpty())) {
             return new Table(REGION_HEADINGS, rows);
         }
@@ -68,34 +44,30 @@ public final class HotspotTables {
         return Stream.concat(row.stream(), Stream.of(last)).toList();
     }
 
-    private static boolean leads(Object region) {
-        return Boolean.TRUE.equals(Json.field(region, "is_leader"));
-    }
 
-    private static double bytes(Object region) {
-        return JsonNumbers.decimal(region, "flow_bytes", 0);
-    }
+
+
 
     /** Builds a table from a response of the form {@code {metric: {storeId: value}}}. */
     public static Table fromMetricToStore(Object page) {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
-        names(page)
+        Json.fields(page)
                 .forEach((name, numbers) ->
-                        names(numbers)
+                        Json.fields(numbers)
                                 .forEach((store, number) ->
                                         stores.computeIfAbsent(store, k -> new TreeMap<>())
                                                 .put(name, number.toString())));
-        return stores(stores, new ArrayList<>(names(page).keySet()));
+        return stores(stores, new ArrayList<>(Json.fields(page).keySet()));
     }
 
     /** Builds a table from a response of the form {@code {storeId: {metric: value}}}. */
     public static Table fromStoreToMetric(Object page) {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
         List<String> columns = new ArrayList<>();
-        names(page)
+        Json.fields(page)
                 .forEach((store, numbers) -> {
                     Map<String, String> row = new TreeMap<>();
-                    names(numbers).forEach((k, v) -> row.put(k, v.toString()));
+                    Json.fields(numbers).forEach((k, v) -> row.put(k, v.toString()));
                     row.keySet().stream()
                             .filter(name -> !columns.contains(name))
                             .forEach(columns::add);
@@ -104,13 +76,7 @@ public final class HotspotTables {
         return stores(stores, columns);
     }
 
-    private static Map<String, Object> names(Object tree) {
-        Map<String, Object> names = new LinkedHashMap<>();
-        if (tree instanceof Map<?, ?> map) {
-            map.forEach((name, value) -> names.put(name.toString(), value));
-        }
-        return names;
-    }
+
 
     /**
      * Abbreviates a metric name so that seven columns fit on a terminal: bytes-write-rate becomes

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.cli;
 
+import org.pdtoolkit.api.AdminApi.RecoveryStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +19,7 @@ import org.pdtoolkit.ctl.tidb.TableNames;
  * @param raw the response of {@link #PATH}
  */
 public record RecoveryProgress(String raw, TableNames names) implements TableView {
-    public static final String PATH = "/pd/api/v1/admin/unsafe/remove-failed-stores/show";
+
 
     public enum State {
         NONE,
@@ -31,8 +32,8 @@ public record RecoveryProgress(String raw, TableNames names) implements TableVie
         this(raw, TableNames.NONE);
     }
 
-    private List<?> stages() {
-        return Json.items(tree());
+    private List<RecoveryStage> stages() {
+        return Json.read(AdminApi.RECOVERY, raw);
     }
 
     public State state() {
@@ -47,15 +48,15 @@ public record RecoveryProgress(String raw, TableNames names) implements TableVie
 
     /** Returns the reason for a failure, or else the description of the last stage. */
     public String latest() {
-        List<?> stages = stages();
+        List<RecoveryStage> stages = stages();
         return find("unsafe recovery failed")
-                .orElse(stages.isEmpty() ? "" : Json.text(stages.getLast(), "info"));
+                .orElse(stages.isEmpty() ? "" : stages.getLast().info());
     }
 
     /** Ignores case, which differs between versions of PD. */
     private Optional<String> find(String prefix) {
         return stages().stream()
-                .map(stage -> Json.text(stage, "info"))
+                .map(stage -> stage.info())
                 .filter(info -> info.toLowerCase(Locale.ROOT).startsWith(prefix))
                 .findFirst();
     }
@@ -68,21 +69,16 @@ public record RecoveryProgress(String raw, TableNames names) implements TableVie
     @Override
     public Table table() {
         List<List<String>> rows = new ArrayList<>();
-        for (Object stage : stages()) {
+        for (RecoveryStage stage : stages()) {
             List<String> details = new ArrayList<>();
-            if (Json.field(stage, "actions") instanceof Map<?, ?> stores) {
-                stores.forEach((store, actions) -> {
-                    int count = actions instanceof List<?> list ? list.size() : 0;
-                    details.add(store + ": " + Words.count(count, "action"));
-                });
-            }
-            Json.list(stage, "details").forEach(detail -> details.add(String.valueOf(detail)));
+            stage.actions().forEach((store, actions) -> details.add(store + ": " + Words.count(actions == null ? 0 : actions.size(), "action")));
+details.addAll(stage.details());
             details.replaceAll(
                     one -> one.startsWith("affected table ids:") ? names.tableIds(one) : one);
             String time =
-                    Json.text(stage, "time").replaceFirst(".* (\\d\\d:\\d\\d:\\d\\d).*", "$1");
+                    stage.time().replaceFirst(".* (\\d\\d:\\d\\d:\\d\\d).*", "$1");
             String info =
-                    Json.text(stage, "info")
+                    stage.info()
                             .replaceFirst("^Unsafe recovery (?:enters (.*) stage$)?", "$1");
             rows.add(List.of(time, info, details.isEmpty() ? "" : details.get(0)));
             details.stream().skip(1).forEach(detail -> rows.add(List.of("", "", detail)));

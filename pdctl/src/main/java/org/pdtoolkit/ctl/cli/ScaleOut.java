@@ -14,7 +14,7 @@ import org.pdtoolkit.ctl.text.Times;
  * @param shares the result of {@link StoreBalance#shares}
  * @param limits the response of {@code stores/limit}, or {@code null} if the rates do not apply
  */
-public record ScaleOut(List<Share> shares, Object limits) {
+public record ScaleOut(List<Share> shares, Map<String, StoreApi.Limit> limits) {
     /** Returns the data that the stores below their share still lack. */
     public double missingMib() {
         return shares.stream().mapToDouble(share -> Math.max(0, share.missingMib())).sum();
@@ -57,8 +57,8 @@ public record ScaleOut(List<Share> shares, Object limits) {
 
     /** Returns the store limit that applies to the store's moves, or 0 if there is none. */
     public double rate(Share share) {
-        return JsonNumbers.decimal(
-                Json.field(limits, Long.toUnsignedString(share.store())), limitType(share), 0);
+        StoreApi.Limit limit = limits == null ? null : limits.get(Long.toUnsignedString(share.store()));
+return limit == null ? 0 : limit.rate(limitType(share));
     }
 
     /** Returns {@code add-peer} for a store below its share, and otherwise {@code remove-peer}. */

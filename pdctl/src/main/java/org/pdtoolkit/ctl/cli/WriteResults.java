@@ -15,14 +15,7 @@ import org.pdtoolkit.ctl.render.View;
 public final class WriteResults {
     private WriteResults() {}
 
-    /**
-     * Posts a JSON object and prints PD's response.
-     *
-     * @param what describes the request in error messages, such as "set the label"
-     */
-    public static void post(Invocation call, String what, String path, Map<String, ?> body) {
-        show(call, send(call, what, path, body));
-    }
+
 
     /** Sends a write with a record or a tree as its body, and prints PD's response. */
     public static void post(Invocation call, String what, Route<?> route, Object body) {
@@ -34,10 +27,7 @@ public final class WriteResults {
         return Confirmation.send(call, new Request(what, route, Json.compact(body)));
     }
 
-    /** Posts a JSON object through {@link Confirmation#send}, and returns PD's response. */
-    public static Response send(Invocation call, String what, String path, Map<String, ?> body) {
-        return Confirmation.send(call, new Request(what, "POST", path, Json.compact(body)));
-    }
+
 
     public static void show(Invocation call, Response answer) {
         call.show(new Done(answer.message()));

@@ -15,7 +15,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.member.MemberCommand;
 import org.pdtoolkit.ctl.model.ClusterNames;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.tidb.Catalog;
@@ -76,7 +75,7 @@ public final class NamesCommand {
             case FILES -> List.of();
             case TIMESTAMP -> List.of(Long.toString(client.now().toEpochMilli() << LOGICAL_BITS));
             case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
-            case MEMBERS -> Members.read(client).names();
+            case MEMBERS -> client.members().names();
             case LEARNERS -> MemberCommand.learnerNames(client);
             case DATABASES, TABLES ->
                     sqlNames(

@@ -79,7 +79,7 @@ final class SessionCommands {
         } finally {
             session.use(before);
         }
-        new PdClient(found.connection()).getLocal("connect to " + target, "/pd/api/v1/ping");
+        new PdClient(found.connection()).callLocal("connect to " + target, MemberApi.PING);
         session.use(before.at(found.connection(), found.context()));
         call.note("connected to " + target);
     }

@@ -22,42 +22,24 @@ final class VersionCommand {
     }
 
     static void show(Invocation call) {
-        Properties build = new Properties();
-        try (InputStream in = VersionCommand.class.getResourceAsStream("/pdctl-build.properties")) {
-            build.load(in);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("release_version", build.getProperty("version"));
-        tree.put("edition", "Community");
-        tree.put("kernel_type", "Classic");
-        tree.put("git_hash", build.getProperty("git.hash"));
-        tree.put("git_branch", build.getProperty("git.branch"));
-        tree.put("build_time", build.getProperty("time"));
-        call.show(
-                new View() {
-                    @Override
-                    public String raw() {
-                        return "Release Version: v"
-                                + tree.get("release_version")
-                                + "\nEdition: "
-                                + tree.get("edition")
-                                + "\nKernel Type: "
-                                + tree.get("kernel_type")
-                                + "\nGit Commit Hash: "
-                                + tree.get("git_hash")
-                                + "\nGit Branch: "
-                                + tree.get("git_branch")
-                                + "\nUTC Build Time:  "
-                                + tree.get("build_time")
-                                + "\n";
-                    }
+record Build(String releaseVersion, String edition, String kernelType, String gitHash, String gitBranch, String buildTime) {}
+Properties file = new Properties();
+try (InputStream in = VersionCommand.class.getResourceAsStream("/pdctl-build.properties")) {
+file.load(in);
+} catch (IOException e) {
+throw new UncheckedIOException(e);
+}
+Build build = new Build(file.getProperty("version"), "Community", "Classic", file.getProperty("git.hash"), file.getProperty("git.branch"), file.getProperty("time"));
+call.show(new View() {
+@Override
+public String raw() {
+return "Release Version: v" + build.releaseVersion + "\nEdition: " + build.edition + "\nKernel Type: " + build.kernelType + "\nGit Commit Hash: " + build.gitHash + "\nGit Branch: " + build.gitBranch + "\nUTC Build Time:  " + build.buildTime + "\n";
+}
 
-                    @Override
-                    public Object tree() {
-                        return tree;
-                    }
-                });
-    }
+@Override
+public Object tree() {
+return Json.tree(build);
+}
+});
+}
 }

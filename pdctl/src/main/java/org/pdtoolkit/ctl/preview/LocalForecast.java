@@ -83,7 +83,7 @@ final class LocalForecast {
         this.progress = progress;
         stores = StoreLiveness.read(client);
         config = get("the configuration", "config");
-        boolean ruled = ClusterConfig.placementRulesEnabled(Json.field(config, "replication"));
+        boolean ruled = Json.field(config, "replication").enablePlacementRules();
         bundles = ruled ? list("the placement rules", "config/placement-rule") : null;
         limits = get("the store limits", "stores/limit");
         temporary = TemporarySettings.read(client);
@@ -170,7 +170,7 @@ final class LocalForecast {
         ClusterModel model = new ClusterModel(stores, config, bundles, limits);
         model.cluster.replication(replication);
         applied.forEach(model::apply);
-        model.settings(temporary.applyTo(Map.of()));
+        model.settings(temporary.values());
         return model;
     }
 

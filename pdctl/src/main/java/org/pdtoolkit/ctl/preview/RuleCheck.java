@@ -39,7 +39,7 @@ public final class RuleCheck {
     /** Reads the rules of the key ranges that are wanted. */
     public RuleCheck(
             PdClient client, StoreLiveness stores, Object config, Predicate<KeySpan> wanted) {
-        boolean ruled = ClusterConfig.placementRulesEnabled(Json.field(config, "replication"));
+        boolean ruled = Json.field(config, "replication").enablePlacementRules();
         model = new ClusterModel(stores, config, ruled ? bundles(client, wanted) : null, null);
         rules = model.cluster.effectiveRules();
     }

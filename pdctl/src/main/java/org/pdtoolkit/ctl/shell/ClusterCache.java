@@ -1,11 +1,11 @@
 package org.pdtoolkit.ctl.shell;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Members;
 
 /**
  * Caches the member list for the shell's prompt and completion. The cached list expires after two
@@ -108,7 +108,7 @@ final class ClusterCache {
     private void refresh() {
         Members members = null;
         try {
-            members = Members.read(client);
+            members = client.members();
         } catch (CtlException e) {
             // Ignore the error. The prompt shows that PD is unreachable, and the next command
             // reports the cause.

@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.shell;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Settings;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.text.Times;

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.shell;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.NamesCommand;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.render.SystemTerminal;
 

@@ -1,10 +1,10 @@
 package org.pdtoolkit.ctl.timeline;
 
+import org.pdtoolkit.api.RaftApi.Election;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 
 /** Turns an entry of {@code member history} into an event. */
 final class ElectionEvents {
@@ -13,15 +13,15 @@ final class ElectionEvents {
 
     private ElectionEvents() {}
 
-    static TimelineEvent of(ElectionRecord election) {
+    static TimelineEvent of(Election election) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        FIELDS.forEach(name -> fields.put(name, Json.field(election.json(), name)));
-        String text = election.leader() + " is now the PD leader (" + election.causeText();
-        if (!election.previous().isEmpty()) {
+        FIELDS.forEach(name -> fields.put(name, Json.fields(Json.tree(election)).get(name)));
+        String text = election.leader() + " is now the PD leader (" + ElectionText.cause(election);
+        if (!election.previousLeader().isEmpty()) {
             text += "; the election took " + election.totalMillis() + " ms";
         }
-        if (!election.voters().isEmpty()) {
-            text += "; elected by " + String.join(", ", election.voters());
+        if (!ElectionText.voters(election).isEmpty()) {
+            text += "; elected by " + String.join(", ", ElectionText.voters(election));
         }
         return TimelineEvent.of(election.time(), "leader", text + ")", election.leader(), fields);
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.timeline;
 
+import org.pdtoolkit.api.RaftApi.Election;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Words;
@@ -34,7 +34,7 @@ final class GapFinder {
                     + " off or is lost";
 
     private final List<? extends MemberRead<?>> reads;
-    private final List<ElectionRecord> elections;
+    private final List<Election> elections;
 
     /**
      * Creates a finder.
@@ -42,7 +42,7 @@ final class GapFinder {
      * @param reads each member's response, with the fields now, periods and gaps
      * @param elections oldest first; empty if unknown
      */
-    GapFinder(List<? extends MemberRead<?>> reads, List<ElectionRecord> elections) {
+    GapFinder(List<? extends MemberRead<?>> reads, List<Election> elections) {
         this.reads = reads;
         this.elections = elections;
     }
@@ -63,7 +63,7 @@ final class GapFinder {
         for (TimeRange part : range.minus(explained)) {
             Instant start = Instant.MIN;
             String leader = null;
-            for (ElectionRecord election : elections) {
+            for (Election election : elections) {
                 add(uncovered, part.within(new TimeRange(start, election.time())), leader);
                 start = election.time();
                 leader = election.leader();
@@ -86,7 +86,7 @@ final class GapFinder {
     }
 
     private boolean hasAllElections() {
-        return !elections.isEmpty() && elections.size() < ElectionRecord.KEPT_MAX;
+        return !elections.isEmpty() && elections.size() < ElectionText.KEPT_MAX;
     }
 
     private static TimeRange period(Object json) {
@@ -155,11 +155,11 @@ final class GapFinder {
 
     /** Explains a gap that begins where a leader stopped recording. */
     private String afterLeader(TimeRange gap) {
-        for (ElectionRecord election : elections) {
+        for (Election election : elections) {
             if (election.time().isAfter(gap.since())
                     && election.time().isBefore(gap.until().plus(ELECTION_MAX))) {
                 // A winner that knew the previous leader has timed the outage with its own clock.
-                boolean timed = election.detectionMillis() > 0;
+                boolean timed = election.detectionMs() > 0;
                 Duration outage = Duration.ofMillis(election.totalMillis()).plus(ELECTION_MAX);
                 return timed && gap.length().compareTo(outage) > 0 ? OTHER_CLOCK : NO_LEADER;
             }

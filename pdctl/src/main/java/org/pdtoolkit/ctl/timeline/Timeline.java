@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.timeline;
 
+import org.pdtoolkit.api.RaftApi.Election;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.net.URLEncoder;
@@ -23,7 +24,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -49,7 +49,7 @@ public final class Timeline {
     private final Instant now;
 
     /** The elections, oldest first; {@code null} until they are needed. */
-    private List<ElectionRecord> elections;
+    private List<Election> elections;
 
     private CtlException electionsFailure;
 
@@ -254,12 +254,11 @@ public final class Timeline {
         return Json.items(Json.parse(client.getLocal(what, API + path).body()));
     }
 
-    private List<ElectionRecord> elections() {
+    private List<Election> elections() {
         if (elections == null) {
             elections = new ArrayList<>();
             try {
-                replicated("get the elections", "members/elections")
-                        .forEach(json -> elections.add(0, ElectionRecord.parse(json)));
+                replicated("get the elections", "members/elections").forEach(json -> elections.add(0, Json.convert(Election.class, json)));
             } catch (CtlException e) {
                 Cancellation.check();
                 electionsFailure = e;
@@ -273,8 +272,8 @@ public final class Timeline {
         events.addAll(0, elections().stream().map(ElectionEvents::of).toList());
         if (electionsFailure != null) {
             addUnreadable("elections", electionsFailure, period, gaps);
-        } else if (elections.size() >= ElectionRecord.KEPT_MAX) {
-            String reason = "only the last " + ElectionRecord.KEPT_MAX + " elections are kept";
+        } else if (elections.size() >= ElectionText.KEPT_MAX) {
+            String reason = "only the last " + ElectionText.KEPT_MAX + " elections are kept";
             gaps.add(new Gap(before(elections.get(0).time(), period), "", reason));
         }
     }

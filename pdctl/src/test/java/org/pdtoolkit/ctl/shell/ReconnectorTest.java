@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.shell;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +15,6 @@ import org.pdtoolkit.ctl.PdServer;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.model.MemberIdentity;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.tests.support.Await;
 
@@ -35,9 +36,9 @@ class ReconnectorTest {
     }
 
     private Reconnector knowing(Connection given, String... urls) {
-        List<Members.Member> members =
+        List<MemberApi.Member> members =
                 Stream.of(urls)
-                        .map(url -> new Members.Member("pd", "1", List.of(url), 0, "", "", ""))
+                        .map(url -> new MemberApi.Member("pd", "1", List.of(url), 0, "", "", ""))
                         .toList();
         Reconnector reconnector = new Reconnector(given, notes::add);
         reconnector.learn(new Members("7", members, "pd", "pd"));

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.timeline;
 
+import org.pdtoolkit.api.RaftApi.Election;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,14 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 
 /** Tests what a gap of a minute in the leader's record is attributed to. */
 class LeaderGapsTest {
-    private static ElectionRecord election(long millis, long detectionMillis) {
-        return ElectionRecord.parse(
+    private static Election election(long millis, long detectionMillis) {
+        return Election.parse(
                 Json.parse(
                         "{\"time\":\"%s\",\"leader\":\"pd1\",\"detection_ms\":%d}"
                                 .formatted(Instant.ofEpochMilli(millis), detectionMillis)));
@@ -37,7 +37,7 @@ class LeaderGapsTest {
                 Json.parse(
                         "{\"periods\":[{\"since\":1000,\"until\":9999},"
                                 + "{\"since\":70000,\"until\":99999}]}");
-        List<ElectionRecord> elections = new ArrayList<>(List.of(election(1_000, 0)));
+        List<Election> elections = new ArrayList<>(List.of(election(1_000, 0)));
         if (detectionMillis != null) {
             elections.add(election(70_010, detectionMillis));
         }

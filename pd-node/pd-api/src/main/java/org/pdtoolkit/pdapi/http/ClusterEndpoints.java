@@ -94,14 +94,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {
         return done(
-                HttpResponses.json(json -> {
-                    json.writeStartObject();
-                    json.writeStringField("version", node.get().version());
-                    json.writeStringField("build_time", "");
-                    json.writeStringField("hash", "");
-                    json.writeStringField("branch", "");
-                    json.writeEndObject();
-                }));
+                HttpResponses.ok(new MemberApi.Version(node.get().version(), "", "", "")));
     }
 
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {

@@ -141,4 +141,17 @@ public record Endpoint(String base, boolean schemeGiven) {
     public String toString() {
         return base;
     }
+
+    /**
+     * Returns a member's client URLs.
+     *
+     * @throws CtlException with {@link ExitCode#CANNOT_CONNECT} if there are none, as in the first
+     *     moments of a new member
+     */
+    public static List<Endpoint> of(MemberApi.Member member) {
+        if (member.clientUrls().isEmpty()) {
+            throw new CtlException(ExitCode.CANNOT_CONNECT, (member.name().isEmpty() ? "member " + member.id() : member.name()) + " has not published its client URLs yet", "wait for its start with 'pdctl wait ready'");
+        }
+        return parseList(String.join(",", member.clientUrls()));
+    }
 }

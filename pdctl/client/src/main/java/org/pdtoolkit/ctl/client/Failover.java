@@ -22,8 +22,7 @@ public final class Failover {
     /** How long a member may be silent before pdctl turns to another. */
     public static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
-    /** The path of a read that a member can serve only with a leader and a quorum. */
-    public static final String LINEARIZABLE_READ = "/health?exclude=NOSPACE";
+
 
     /** A response that comes within this time costs no ping. */
     private static final Duration PING_DELAY = Duration.ofMillis(500);
@@ -114,7 +113,7 @@ public final class Failover {
 
     /** Any response will do: a member without a leader refuses the write itself. */
     private void awaitQuorum(Endpoint endpoint) throws Dialer.NotSentException {
-        Request read = new Request("confirm the quorum", "GET", LINEARIZABLE_READ, null).local();
+        Request read = new Request("confirm the quorum", EtcdApi.LINEARIZABLE_READ).local();
         long timeout = connection.timeout().toNanos();
         try {
             watched(

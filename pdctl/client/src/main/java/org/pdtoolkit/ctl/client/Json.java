@@ -46,7 +46,16 @@ public final class Json {
         }
     }
 
-    /** Like {@link #read(Class, String)}, for the response of a route. */
+    /** Like {@link #read(Class, String)}, for a list. */
+public static <T> List<T> readList(Class<T> type, String text) {
+try {
+return ApiJson.readList(type, text);
+} catch (InvalidJsonException e) {
+throw invalid(e);
+}
+}
+
+/** Like {@link #read(Class, String)}, for the response of a route. */
     public static <T> T read(Route<T> route, String body) {
         try {
             return route.read(body);
@@ -61,15 +70,24 @@ public final class Json {
     }
 
     /** Returns the failure of a command whose response does not fit its type. */
-    public static CtlException invalid(InvalidJsonException cause) {
+    public static CtlException invalid(Exception cause) {
         return new CtlException(
                         ExitCode.FAILED,
                         "invalid response from PD: " + cause.getMessage(),
                         "check that the address is a PD client URL of a supported release, and"
                                 + " that no proxy changes the responses; -o raw prints the"
                                 + " response unparsed",
-                        cause.getCause())
+                        cause instanceof InvalidJsonException ? cause.getCause() : cause)
                 .because(Reason.INVALID_RESPONSE);
+    }
+
+    /**
+     * Returns the entries of an object whose keys are data, such as the names of settings; none if
+     * the tree is no object.
+     */
+    @SuppressWarnings("unchecked")
+    public static Map<String, Object> fields(Object tree) {
+        return tree instanceof Map<?, ?> map ? (Map<String, Object>) map : Map.of();
     }
 
     /** Returns the plain values of a record, or of a map or list that contains records. */

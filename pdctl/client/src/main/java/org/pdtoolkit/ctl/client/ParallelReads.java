@@ -16,22 +16,10 @@ import java.util.function.Supplier;
  * requests.
  */
 public final class ParallelReads implements Closeable {
-    private final Map<String, Read<String>> reads = new HashMap<>();
+
     private final List<Read<?>> all = new ArrayList<>();
 
-    /**
-     * Starts all requests.
-     *
-     * @param actions maps each request path to its description for error messages, such as "get the
-     *     stores"
-     */
-    public ParallelReads(PdClient client, Map<String, String> actions) {
-        actions.forEach((path, what) -> {
-            PdClient own = client.copyForThread();
-            reads.put(path, new Read<>(() -> own.get(what, path).body()));
-        });
-        all.addAll(reads.values());
-    }
+
 
     /** Starts another read, such as one that streams. The result's {@code get} waits for it. */
     public <R> Supplier<R> add(PdClient client, Function<PdClient, R> task) {
@@ -60,15 +48,7 @@ public final class ParallelReads implements Closeable {
         }
     }
 
-    /**
-     * Waits for the response of a path and returns its JSON.
-     *
-     * @throws CtlException as {@link PdClient#get} does
-     */
-    public Object tree(String path) {
-        Cancellation.current().watch(this);
-        return Json.parse(reads.get(path).join());
-    }
+
 
     /** Cancels the requests that are still pending. */
     @Override

@@ -125,7 +125,7 @@ public final class PdClient {
 
     /** Like {@link #get}, but a follower responds itself instead of forwarding to the leader. */
     public <T> T getLocal(String what, Route<T> route) {
-        return Json.read(route, call(new Request(what, route).local()).body());
+        return Json.read(route, callLocal(what, route).body());
     }
 
     /** Like {@link #get}, but returns empty if the server lacks the endpoint. */
@@ -153,6 +153,18 @@ public final class PdClient {
             }
             throw e;
         }
+    }
+
+    /** Reads the member list from the PD leader. */
+    public MemberApi.Members members() {
+        return get("get the members", MemberApi.MEMBERS);
+    }
+
+
+
+    /** Like {@link #call(String, Route)}, but a follower responds itself. */
+    public Response callLocal(String what, Route<?> route) {
+        return call(new Request(what, route).local());
     }
 
     /** Sends a read request and streams the response, which may be large. */

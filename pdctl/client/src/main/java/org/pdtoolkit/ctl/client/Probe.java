@@ -28,7 +28,7 @@ public record Probe(
         long errorMillis,
         Instant certificateExpiry,
         CertificateSummary certificate) {
-    private static final Request PING = new Request("ping", "GET", "/pd/api/v1/ping", null);
+    private static final Request PING = new Request("ping", MemberApi.PING);
     private static final long HALF_SECOND = 500;
 
     public Probe(long offsetMillis, long errorMillis, Instant certificateExpiry) {

@@ -8,7 +8,9 @@ package org.pdtoolkit.ctl.client;
  * @param body the body, decoded as UTF-8
  */
 public record Response(Endpoint from, int status, String body, ErrorDetails error) {
-    /** Returns whether the status is 2xx. */
+    private record ErrorBody(@Nullable String msg, @Nullable String error) {}
+
+/** Returns whether the status is 2xx. */
     public boolean ok() {
         return status >= 200 && status < 300;
     }
@@ -26,15 +28,8 @@ public record Response(Endpoint from, int status, String body, ErrorDetails erro
         String text = body.strip();
         if (text.startsWith("\"") || text.startsWith("{")) {
             try {
-                Object tree = Json.parse(text);
-                Object msg = Json.field(tree, "msg");
-                Object said = msg == null ? Json.field(tree, "error") : msg;
-                if (tree instanceof String string) {
-                    text = string;
-                } else if (said instanceof String string) {
-                    text = string;
-                }
-            } catch (CtlException e) {
+                ErrorBody error = text.startsWith("{") ? Json.read(ErrorBody.class, text) : new ErrorBody(Json.read(String.class, text), null);
+text = error.msg != null ? error.msg : error.error != null ? error.error : text; } catch (CtlException e) {
                 // The body is not JSON, so use it as the message.
             }
         }

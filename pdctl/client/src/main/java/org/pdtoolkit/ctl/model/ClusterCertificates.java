@@ -1,5 +1,10 @@
 package org.pdtoolkit.ctl.model;
 
+import java.util.StringJoiner;
+import org.pdtoolkit.api.CertificateApi.Certificate;
+import org.pdtoolkit.api.CertificateApi.Certificates;
+import org.pdtoolkit.api.CertificateApi.Client;
+import org.pdtoolkit.api.CertificateApi.Port;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,7 +30,10 @@ import org.pdtoolkit.units.CertificateSummary;
  */
 public record ClusterCertificates(
         List<Entry> entries, List<Problem> problems, List<Refusal> refusals, List<String> notSeen) {
-    /** Who uses a certificate. If several do, the first of these describes it. */
+    /** A longer request might be refused by a proxy. */
+private static final int QUERY_CHARS_MAX = 7_000;
+
+/** Who uses a certificate. If several do, the first of these describes it. */
     public enum Kind {
         MEMBER,
         PDCTL,
@@ -100,14 +108,11 @@ public record ClusterCertificates(
      *
      * @param connectedTo the members to which a client has a connection
      */
-    private record Use(
-            String role,
-            MemberCertificates.Certificate certificate,
-            Kind kind,
+    private record Use(String role, Certificate certificate, String chain, Kind kind,
             String user,
             Set<String> connectedTo) {
         String query() {
-            return role + "." + certificate.chain();
+            return role + "." + chain;
         }
 
         Refusal refusedBy(String member, String reason) {
@@ -122,9 +127,9 @@ public record ClusterCertificates(
     }
 
     /** A client as one member has seen it. */
-    private record Sighting(String member, MemberCertificates.Client client) {
+    private record Sighting(String member, Client client) {
         String fingerprint() {
-            return client.certificate().summary().fingerprint();
+            return client.certificate().fingerprint();
         }
     }
 
@@ -139,7 +144,7 @@ public record ClusterCertificates(
         List<String> notSeen = new ArrayList<>();
         List<Use> uses = new ArrayList<>();
         List<Sighting> sightings = new ArrayList<>();
-        List<MemberCertificates.Port> ports = new ArrayList<>();
+        List<Port> ports = new ArrayList<>();
         CertificateFiles.own(connection)
                 .ifPresent(own ->
                         entries.add(
@@ -149,8 +154,8 @@ public record ClusterCertificates(
                                         Set.of(connection.cert()),
                                         Set.of(),
                                         false)));
-        for (MemberRead<Optional<MemberCertificates>> read :
-                MemberRead.all(connection, states, MemberCertificates::read)) {
+        for (MemberRead<Optional<Certificates>> read :
+                MemberRead.all(connection, states, client -> readIfServed(client, CertificateApi.CERTIFICATES))) {
             String name = read.member();
             if (read.ok() && read.value().isPresent()) {
                 add(name, read.value().get(), entries, problems, uses);
@@ -202,7 +207,7 @@ public record ClusterCertificates(
             Connection connection, MemberStates states, List<Use> uses, List<String> notSeen) {
         List<String> queries =
                 uses.stream()
-                        .filter(use -> !use.certificate.chain().isEmpty())
+                        .filter(use -> !use.chain.isEmpty())
                         .map(Use::query)
                         .distinct()
                         .toList();
@@ -214,7 +219,7 @@ public record ClusterCertificates(
                 MemberRead.all(
                         connection,
                         states,
-                        client -> MemberCertificates.refusals(client, queries))) {
+                        client -> refusals(client, queries))) {
             String member = read.member();
             if (queries.isEmpty() || !read.ok() || read.value().isEmpty()) {
                 notSeen.add("not checked: whether " + member + " accepts the other certificates");
@@ -223,7 +228,7 @@ public record ClusterCertificates(
             for (Use use : uses) {
                 String reason = read.value().get().get(use.query());
                 // A member is also a client of the others.
-                String fingerprint = use.certificate.summary().fingerprint();
+                String fingerprint = use.certificate.fingerprint();
                 if (reason != null
                         && !use.user.equals(member)
                         && (use.kind == Kind.MEMBER || !isOfMember(fingerprint, uses))) {
@@ -238,7 +243,7 @@ public record ClusterCertificates(
     private static boolean isOfMember(String fingerprint, List<Use> uses) {
         return uses.stream()
                 .takeWhile(use -> use.kind == Kind.MEMBER)
-                .anyMatch(use -> use.certificate.summary().fingerprint().equals(fingerprint));
+                .anyMatch(use -> use.certificate.fingerprint().equals(fingerprint));
     }
 
     public List<Refusal> refusalsOf(Entry entry) {
@@ -282,15 +287,15 @@ public record ClusterCertificates(
 
     private static void add(
             String name,
-            MemberCertificates view,
+            Certificates view,
             List<Entry> entries,
             List<Problem> problems,
             List<Use> uses) {
-        for (MemberCertificates.Port port : view.ports()) {
+        for (Port port : view.ports()) {
             entries.add(entry(port.certificate(), Kind.MEMBER, name, false));
             for (String role :
-                    port.name().equals("peer") ? List.of("peer") : List.of("client", "server")) {
-                uses.add(new Use(role, port.certificate(), Kind.MEMBER, name, Set.of()));
+                    port.port().equals("peer") ? List.of("peer") : List.of("client", "server")) {
+                uses.add(new Use(role, port.certificate(), port.chain(), Kind.MEMBER, name, Set.of()));
             }
             port.restartProblems().forEach(text -> problems.add(new Problem(name, text, true)));
             port.problems().stream()
@@ -301,19 +306,19 @@ public record ClusterCertificates(
 
     /** Adds the certificate that a client has presented last, to whichever member. */
     private static void addClient(List<Sighting> sightings, List<Entry> entries, List<Use> uses) {
-        MemberCertificates.Client last =
+        Client last =
                 sightings.stream()
                         .map(Sighting::client)
                         .max(
-                                Comparator.comparing(MemberCertificates.Client::presented)
-                                        .thenComparing(MemberCertificates.Client::refused))
+                                Comparator.comparing((Client one) -> Objects.requireNonNullElse(one.presented(), one.lastSeen()))
+                                        .thenComparing(Client::refused))
                         .orElseThrow();
         Set<String> connectedTo = new TreeSet<>();
         for (Sighting one : sightings) {
-            if (one.client.connected()) {
+            if (one.client.connections() > 0) {
                 connectedTo.add(one.member);
             }
-            if (one.fingerprint().equals(last.certificate().summary().fingerprint())) {
+            if (one.fingerprint().equals(last.certificate().fingerprint())) {
                 entries.add(
                         entry(
                                 one.client.certificate(),
@@ -322,7 +327,7 @@ public record ClusterCertificates(
                                 one.client.refused()));
             }
         }
-        uses.add(new Use("client", last.certificate(), Kind.CLIENT, last.address(), connectedTo));
+        uses.add(new Use("client", last.certificate(), last.chain(), Kind.CLIENT, last.address(), connectedTo));
     }
 
     /**
@@ -330,12 +335,12 @@ public record ClusterCertificates(
      * another subject or other hosts; its open connections still have the earlier one.
      */
     private static Collection<List<Sighting>> byClient(
-            List<Sighting> sightings, List<MemberCertificates.Port> ports) {
+            List<Sighting> sightings, List<Port> ports) {
         Map<List<String>, List<?>> renewed = new HashMap<>();
         for (Sighting one : sightings) {
-            for (MemberCertificates.Port port : ports) {
-                if (port.certificate().summary().fingerprint().equals(one.fingerprint())) {
-                    port.earlier()
+            for (Port port : ports) {
+                if (port.certificate().fingerprint().equals(one.fingerprint())) {
+                    port.earlierFingerprints()
                             .forEach(earlier ->
                                     renewed.put(
                                             List.of(earlier, one.client.address()),
@@ -353,13 +358,13 @@ public record ClusterCertificates(
         return clients.values();
     }
 
-    private static List<?> identity(MemberCertificates.Client client) {
+    private static List<?> identity(Client client) {
         CertificateSummary certificate = client.certificate().summary();
         return List.of(certificate.subject(), Set.copyOf(certificate.hosts()), client.address());
     }
 
     private static Entry entry(
-            MemberCertificates.Certificate certificate, Kind kind, String user, boolean refused) {
+            Certificate certificate, Kind kind, String user, boolean refused) {
         return new Entry(
                 certificate.summary(),
                 kind,
@@ -367,4 +372,42 @@ public record ClusterCertificates(
                 new TreeSet<>(certificate.roles()),
                 refused);
     }
+
+/**
+     * Asks the client's member which chains it would refuse on a new connection.
+     *
+     * @return the reasons by {@link Use#query}, or empty if the member cannot say
+     */
+private static Optional<Map<String, String>> refusals(PdClient client, List<String> uses) {
+Map<String, String> refusals = new HashMap<>();
+for (int next = 0; next < uses.size(); ) {
+int first = next;
+StringJoiner query = new StringJoiner("&");
+do {
+query.add("chain=" + uses.get(next++));
+} while (next < uses.size() && query.length() + uses.get(next).length() < QUERY_CHARS_MAX);
+List<String> reasons = readIfServed(client, CertificateApi.CHECK.query(query.toString())).map(CertificateApi.ChainRefusals::refusals).orElse(null);
+if (reasons == null) {
+return Optional.empty();
+} else if (reasons.size() != next - first) {
+throw Json.invalid(new InvalidJsonException("not every chain has a verdict"));
+}
+for (int i = first; i < next; i++) {
+refusals.put(uses.get(i), reasons.get(i - first));
+}
+}
+refusals.values().removeIf(String::isEmpty);
+return Optional.of(refusals);
+}
+
+private static <T> Optional<T> readIfServed(PdClient client, Route<T> route) {
+try {
+return Optional.of(client.getLocal("get the certificates", route));
+} catch (CtlException e) {
+if (e.isMissing() || e.is(Reason.NOT_IN_BUNDLE)) {
+return Optional.empty();
+}
+throw e;
+}
+}
 }

@@ -29,27 +29,18 @@ public final class ClusterConfig {
     public static Map<String, Object> settings(Object config) {
         Map<String, Object> settings = new TreeMap<>();
         for (String section : SECTIONS) {
-            if (Json.field(config, section) instanceof Map<?, ?> fields) {
+            if (Json.fields(config).get(section) instanceof Map<?, ?> fields) {
                 fields.forEach((name, value) -> settings.put(section + "." + name, value));
             }
         }
         OMITTED.forEach(settings::remove);
         for (String name : List.of("cluster-version", "label-property")) {
-            if (Json.field(config, name) != null) {
-                settings.put(name, Json.field(config, name));
-            }
+            settings.compute(name, (same, absent) -> Json.fields(config).get(name));
         }
         return settings;
     }
 
-    /**
-     * Returns whether placement rules are on. Every release that has them reports the setting.
-     *
-     * @param replication the section {@code replication} of the configuration
-     */
-    public static boolean placementRulesEnabled(Object replication) {
-        return Fields.flagOrFalse(replication, "enable-placement-rules");
-    }
+
 
     /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */
     public static Object parse(String body) {

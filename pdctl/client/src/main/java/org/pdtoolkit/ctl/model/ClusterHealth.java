@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +31,19 @@ public record ClusterHealth(List<Member> members, List<Endpoint> endpoints, Peer
      */
     public static ClusterHealth read(PdClient client) {
         return readIfReported(client.connection())
-                .orElseGet(() -> ofPings(MemberHealth.read(client)));
+                .orElseGet(() -> ofPings(pings(client)));
     }
 
-    /** Returns empty if no address reports a Raft state, as behind a gateway for PD's HTTP API. */
+    /** Reads which members respond to a ping of the PD leader. */
+public static List<MemberHealth> pings(PdClient client) {
+List<MemberHealth> members = client.get("get the member health", MemberApi.HEALTH);
+if (members.isEmpty()) {
+throw Json.invalid(new InvalidJsonException("the list of members is empty"));
+}
+return members;
+}
+
+/** Returns empty if no address reports a Raft state, as behind a gateway for PD's HTTP API. */
     public static Optional<ClusterHealth> readIfReported(Connection connection) {
         return MemberStates.readIfReported(connection).map(states -> of(connection, states));
     }
@@ -55,7 +65,7 @@ public record ClusterHealth(List<Member> members, List<Endpoint> endpoints, Peer
                 ping.name(),
                 ping.clientUrls(),
                 "",
-                Status.of(ping.healthy() ? Role.UNKNOWN : Role.UNREACHABLE));
+                Status.of(ping.health() ? Role.UNKNOWN : Role.UNREACHABLE));
     }
 
     /** Assesses members whose states are known. Sends further requests where those leave doubt. */
@@ -101,9 +111,9 @@ public record ClusterHealth(List<Member> members, List<Endpoint> endpoints, Peer
                         states.endpoints().isEmpty()
                                 ? connection
                                 : connection.withEndpoints(states.endpoints()));
-        return Cancellation.orElse(() -> MemberHealth.readLocal(client), List.<MemberHealth>of())
+        return Cancellation.orElse(() -> client.getLocal("get the members", MemberApi.HEALTH), List.<MemberHealth>of())
                 .stream()
-                .filter(MemberHealth::healthy)
+                .filter(MemberHealth::health)
                 .map(MemberHealth::id)
                 .collect(Collectors.toSet());
     }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.StoreApi.Label;
+import org.pdtoolkit.api.GcApi.SafePoints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -11,46 +13,17 @@ import org.pdtoolkit.ctl.client.PdClient;
 
 /** Reads completion candidates, such as store ids and scheduler names, from a running cluster. */
 public final class ClusterNames {
-    private static final String API = "/pd/api/";
-    private static final String REGIONS = "v1/regions/key?key=&limit=50";
-    private static final String KEYSPACES = "v2/keyspaces";
 
-    /**
-     * Describes where to find one kind of completion candidate in PD's HTTP API.
-     *
-     * @param path the endpoint
-     * @param steps the nested JSON field names that lead to the values; an empty name means every
-     *     element of a list
-     */
-    private record Source(String path, String... steps) {}
 
-    private static final Map<String, Source> PLACES =
-            Map.ofEntries(
-                    Map.entry("stores", new Source("v1/stores", "stores", "", "store", "id")),
-                    Map.entry(
-                            "store_addresses",
-                            new Source("v1/stores", "stores", "", "store", "address")),
-                    Map.entry(
-                            "versions", new Source("v1/stores", "stores", "", "store", "version")),
-                    Map.entry("schedulers", new Source("v1/schedulers", "")),
-                    Map.entry("member_ids", new Source("v1/members", "members", "", "member_id")),
-                    Map.entry(
-                            "member_urls",
-                            new Source("v1/members", "members", "", "client_urls", "")),
-                    Map.entry("label_values", new Source("v1/labels", "", "value")),
-                    Map.entry("regions", new Source(REGIONS, "regions", "", "id")),
-                    Map.entry("keys", new Source(REGIONS, "regions", "", "end_key")),
-                    Map.entry("keyspaces", new Source(KEYSPACES, "keyspaces", "", "name")),
-                    Map.entry("keyspace_ids", new Source(KEYSPACES, "keyspaces", "", "id")),
-                    Map.entry("rule_groups", new Source("v1/config/rule_groups", "", "id")),
-                    Map.entry(
-                            "meta_service_groups", new Source("v2/meta-service-groups", "", "id")),
-                    Map.entry("rule_ids", new Source("v1/config/rules", "", "id")),
-                    Map.entry(
-                            "safepoint_services",
-                            new Source("v1/gc/safepoint", SafePoints.SERVICES, "", "service_id")));
 
-    private ClusterNames() {}
+
+
+
+
+
+    private static final String WHAT = "get completion candidates";
+
+private ClusterNames() {}
 
     /**
      * Returns the distinct candidates of one kind.
@@ -58,68 +31,48 @@ public final class ClusterNames {
      * @param kind the completion source, such as {@code stores} or {@code keyspaces}
      */
     public static List<String> read(String kind, PdClient client) {
-        Set<String> names = new LinkedHashSet<>();
-        switch (kind) {
-            case "settings" -> {
-                Object config = tree(client, "v1/config");
-                for (String section : List.of("schedule", "replication", "pd-server")) {
-                    if (Json.field(config, section) instanceof Map<?, ?> settings) {
-                        settings.keySet().forEach(name -> names.add(name.toString()));
-                    }
-                }
-            }
-            case "services" -> {
-                if (Json.field(tree(client, "v1/service-middleware/config"), "service-middleware")
-                        instanceof Map<?, ?> services) {
-                    services.keySet().forEach(name -> names.add(name.toString()));
-                }
-            }
-            case "labels" -> {
-                collect(tree(client, "v1/labels"), new String[] {"", "key"}, 0, names);
-                // Add the keys that PD expects, which no store may have yet.
-                String expected = Json.text(tree(client, "v1/config/replicate"), "location-labels");
-                Arrays.stream(expected.split(",", -1))
-                        .filter(key -> !key.isEmpty())
-                        .forEach(names::add);
-            }
-            case "store_labels" -> {
-                if (tree(client, "v1/labels") instanceof List<?> labels) {
-                    for (Object label : labels) {
-                        names.add(Json.text(label, "key") + "=" + Json.text(label, "value"));
-                    }
-                }
-            }
-            default -> {
-                Source place = PLACES.get(kind);
-                if (place != null) {
-                    collect(tree(client, place.path()), place.steps(), 0, names);
-                }
-            }
-        }
-        return new ArrayList<>(names);
-    }
+Stream<?> names = switch (kind) {
+case "stores" -> stores(client).map(store -> Long.toUnsignedString(store.id()));
+case "store_addresses" -> stores(client).map(StoreApi.StoreMeta::address);
+case "versions" -> stores(client).map(StoreApi.StoreMeta::version);
+case "schedulers" -> client.get(WHAT, SchedulingApi.SCHEDULERS).stream();
+case "member_ids" -> client.members().members().stream().map(MemberApi.Member::id);
+case "member_urls" -> client.members().members().stream().flatMap(one -> one.clientUrls().stream());
+// Includes the keys that PD expects, which no store may have yet.
+case "labels" -> Stream.concat(labels(client).map(Label::key), RegionStates.locationLabels(client).stream());
+case "label_values" -> labels(client).map(Label::value);
+case "store_labels" -> labels(client).map(one -> one.key() + "=" + one.value());
+case "regions" -> regions(client).map(region -> Long.toUnsignedString(region.id()));
+case "keys" -> regions(client).map(RegionApi.RegionInfo::endKey);
+case "keyspaces" -> keyspaces(client).map(KeyspaceApi.Keyspace::name);
+case "keyspace_ids" -> keyspaces(client).map(KeyspaceApi.Keyspace::id);
+case "rule_groups" -> client.get(WHAT, RuleApi.GROUPS).stream().map(RuleApi.Group::id);
+case "rule_ids" -> client.get(WHAT, RuleApi.RULES).stream().map(RuleApi.PlacementRule::id);
+case "meta_service_groups" -> client.get(WHAT, KeyspaceApi.META_GROUPS).stream().map(KeyspaceApi.MetaGroup::id);
+case "safepoint_services" -> client.get(WHAT, GcApi.SAFE_POINTS).serviceGcSafePoints().stream().map(GcApi.ServiceSafePoint::serviceId);
+case "settings" -> Stream.of("schedule", "replication", "pd-server").map(Json.fields(client.get(WHAT, ConfigApi.ALL.raw()))::get).flatMap(section -> Json.fields(section).keySet().stream());
+default -> Stream.empty();
+};
+return names.map(String::valueOf).filter(name -> !name.isEmpty()).distinct().toList();
+}
 
-    /** Returns the names of the running schedulers. */
-    public static List<String> schedulers(PdClient client) {
-        return read("schedulers", client);
-    }
 
-    private static Object tree(PdClient client, String path) {
-        return client.json("get completion candidates", API + path);
-    }
 
-    private static void collect(Object tree, String[] steps, int step, Set<String> names) {
-        if (tree == null) {
-            return;
-        }
-        if (step == steps.length) {
-            if (!tree.toString().isEmpty()) {
-                names.add(tree.toString());
-            }
-        } else if (!steps[step].isEmpty()) {
-            collect(Json.field(tree, steps[step]), steps, step + 1, names);
-        } else if (tree instanceof List<?> list) {
-            list.forEach(item -> collect(item, steps, step + 1, names));
-        }
-    }
+    private static Stream<StoreApi.StoreMeta> stores(PdClient client) {
+return client.get(WHAT, StoreApi.STORES).stores().stream().map(StoreApi.Store::store);
+}
+
+private static Stream<Label> labels(PdClient client) {
+return client.get(WHAT, StoreApi.LABELS).stream();
+}
+
+private static Stream<RegionApi.RegionInfo> regions(PdClient client) {
+return client.get(WHAT, RegionApi.SCAN.query("key=&limit=50")).regions().stream();
+}
+
+private static Stream<KeyspaceApi.Keyspace> keyspaces(PdClient client) {
+return client.get(WHAT, KeyspaceApi.KEYSPACES).keyspaces().stream();
+}
+
+
 }

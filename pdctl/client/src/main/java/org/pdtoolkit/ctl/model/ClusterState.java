@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.MemberApi.MemberHealth;
+import org.pdtoolkit.api.MemberApi.Members;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.util.ArrayList;
@@ -47,66 +49,50 @@ public record ClusterState(
     /** The hot leaders that are read of each kind; more than a screen shows. */
     private static final int HOT_MAX = 500;
 
-    private static final String HEALTH = MemberHealth.PATH;
-    private static final String STORES = API + "stores";
-    private static final String STORE_LOADS = API + "hotspot/stores";
 
-    private static final String OPERATORS = API + "operators";
-    private static final String REGION_COUNT = API + "regions/count";
 
-    /**
-     * The endpoints that background threads read in parallel, each mapped to its description for
-     * error messages. The member list is not included, because the calling thread reads it
-     * directly.
-     */
-    private static final Map<String, String> PARTS =
-            Map.of(
-                    HEALTH, "get the member health",
-                    STORES, "get the stores",
-                    STORE_LOADS, "get the store load",
-                    OPERATORS, "get the operators",
-                    REGION_COUNT, "count the regions");
+
+
+
+
+
+
 
     /**
      * Reads the state from PD. Before the cluster is bootstrapped, only the members are filled in.
      */
     public static ClusterState read(PdClient client) {
-        try (ParallelReads reads = new ParallelReads(client, PARTS)) {
-            Supplier<List<Hot>> hotWrites =
-                    reads.add(client, own -> HotLeaders.hottest(own, "write", HOT_MAX));
-            Supplier<List<Hot>> hotReads =
-                    reads.add(client, own -> HotLeaders.hottest(own, "read", HOT_MAX));
-            Members members = Members.read(client);
-            List<String> ill =
-                    MemberHealth.list(reads.tree(HEALTH)).stream()
-                            .filter(one -> !one.healthy())
-                            .map(MemberHealth::name)
-                            .toList();
-            List<Store> stores = stores(reads);
-            if (stores.isEmpty()) {
-                return new ClusterState(members, ill, stores, 0, List.of(), List.of());
-            }
-            List<Hot> hot = HotLeaders.merge(hotWrites.get(), hotReads.get());
-            List<String> operators =
-                    Fields.items(reads.tree(OPERATORS)).stream().map(String::valueOf).toList();
-            long count = Fields.unsigned(reads.tree(REGION_COUNT), "count");
-            return new ClusterState(members, ill, stores, count, hot, operators);
-        }
-    }
+try (ParallelReads reads = new ParallelReads()) {
+Supplier<List<MemberHealth>> health = reads.add(client, own -> own.get("get the member health", MemberApi.HEALTH));
+Supplier<StoreApi.Stores> list = reads.add(client, own -> own.get("get the stores", StoreApi.STORES));
+Supplier<HotApi.StoreRates> rates = reads.add(client, own -> own.get("get the store load", HotApi.STORES));
+Supplier<List<String>> operators = reads.add(client, own -> own.get("get the operators", SchedulingApi.OPERATORS));
+Supplier<Long> count = reads.add(client, own -> own.get("count the regions", RegionApi.COUNT).count());
+Supplier<List<Hot>> hotWrites = reads.add(client, own -> HotLeaders.hottest(own, "write", HOT_MAX));
+Supplier<List<Hot>> hotReads = reads.add(client, own -> HotLeaders.hottest(own, "read", HOT_MAX));
+Members members = client.members();
+List<String> ill = health.get().stream().filter(one -> !one.health()).map(MemberHealth::name).toList();
+List<Store> stores = stores(list, rates);
+if (stores.isEmpty()) {
+return new ClusterState(members, ill, stores, 0, List.of(), List.of());
+}
+List<Hot> hot = HotLeaders.merge(hotWrites.get(), hotReads.get());
+return new ClusterState(members, ill, stores, count.get(), hot, operators.get());
+}
+}
 
-    private static List<Store> stores(ParallelReads reads) {
-        Object tree;
+    private static List<Store> stores(Supplier<StoreApi.Stores> listed, Supplier<HotApi.StoreRates> loads) { StoreApi.Stores list;
         try {
-            tree = reads.tree(STORES);
+            list = listed.get();
         } catch (CtlException e) {
             if (e.is(Reason.NOT_BOOTSTRAPPED)) {
                 return List.of();
             }
             throw e;
         }
-        Object rates = reads.tree(STORE_LOADS);
+        HotApi.StoreRates rates = loads.get();
         List<Store> stores = new ArrayList<>();
-        for (StoreStatus store : StoreStatus.byId(tree).values()) {
+        for (StoreStatus store : StoreStatus.byId(list).values()) {
             String id = store.idText();
             stores.add(
                     new Store(
@@ -116,21 +102,21 @@ public record ClusterState(
                             store.labelTexts(),
                             store.leaderCount(),
                             store.regionCount(),
-                            store.size("capacity"),
-                            store.size("available"),
-                            Fields.decimalOr(Json.field(rates, "bytes-write-rate"), id, 0),
-                            Fields.decimalOr(Json.field(rates, "bytes-read-rate"), id, 0)));
+                            store.status().capacity(),
+                            store.status().available(),
+                            rates.bytesWriteRate().getOrDefault(id, 0.0),
+                            rates.bytesReadRate().getOrDefault(id, 0.0)));
         }
 
-        for (Object store : Fields.listOrEmpty(tree, "unregistered_stores")) {
+        for (StoreApi.UnregisteredStore store : list.unregistered()) {
             stores.add(
                     new Store(
-                            Json.text(store, "id"),
+                            Long.toUnsignedString(store.id()),
                             "Unregistered",
-                            Json.text(store, "source_address"),
+                            store.sourceAddress(),
                             List.of(),
                             0,
-                            Fields.unsignedOrZero(store, "region_count"),
+                            store.regionCount(),
                             "0B",
                             "0B",
                             0,

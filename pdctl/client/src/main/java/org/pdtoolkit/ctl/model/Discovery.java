@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ import org.pdtoolkit.ctl.model.MemberStates.Status;
 public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
     private static final long PROBE_MILLIS_MIN = 5_000;
     private static final long PROBE_MILLIS_MAX = 15_000;
-    static final String LINEARIZABLE_READ = Failover.LINEARIZABLE_READ;
+
     private static final Pattern SERVER_ID =
             Pattern.compile("etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"");
     private static final Pattern CLUSTER_ID =
@@ -150,7 +151,7 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
      */
     static boolean readsLinearizably(Connection member) {
         return Cancellation.orElse(
-                () -> new PdClient(member).getLocal("confirm the quorum", LINEARIZABLE_READ).ok(),
+                () -> new PdClient(member).callLocal("confirm the quorum", EtcdApi.LINEARIZABLE_READ).ok(),
                 false);
     }
 
@@ -239,7 +240,7 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
             Cancellation.check();
         }
         return Cancellation.orElse(
-                        () -> MemberHealth.readLocal(new PdClient(member)), List.<MemberHealth>of())
+                        () -> new PdClient(member).getLocal("get the members", MemberApi.HEALTH), List.<MemberHealth>of())
                 .stream()
                 .map(one -> new Listed(one.id(), one.name(), List.of(), one.clientUrls(), false))
                 .toList();

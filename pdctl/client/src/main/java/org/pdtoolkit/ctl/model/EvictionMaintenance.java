@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -29,7 +30,12 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
     private static final String PREFIX = "/pdctl/store-maintenance/";
     private static final String PREFIX_END = "/pdctl/store-maintenance0";
     private static final String KV = "etcdserverpb.KV/";
-    private static final String EVICTED_BEFORE = "evicted_before";
+    /** The record in etcd. Times are Unix seconds. */
+private record Stored(@Unsigned long storeId, long since, String who, long startTimestampAtBegin, boolean evictedBefore) {
+Entry entry() {
+return new Entry(storeId, Instant.ofEpochSecond(since), Optional.empty(), who, startTimestampAtBegin);
+}
+}
 
     @Override
     public boolean isNative() {
@@ -38,20 +44,20 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
 
     /** Returns a call that starts at a member that responds now: a write is sent only once. */
     private GrpcCall etcd() {
-        Endpoint member = client.get("get the members", Members.PATH).from();
+        Endpoint member = client.call("get the members", MemberApi.MEMBERS).from();
         return new GrpcCall(client.preferring(List.of(member)).connection());
     }
 
-    private Map<Long, Object> records() {
+    private Map<Long, Stored> records() {
         ProtoMessage range =
                 etcd().askAny(
                                 "get the stores in maintenance",
                                 KV + "Range",
                                 new ProtoMessage().with(1, PREFIX).with(2, PREFIX_END));
-        Map<Long, Object> records = new LinkedHashMap<>();
+        Map<Long, Stored> records = new LinkedHashMap<>();
         for (ProtoMessage pair : range.messages(2)) {
-            Object record = Json.parse(pair.text(5));
-            records.put(JsonNumbers.unsigned(record, "store_id"), record);
+            Stored record = Json.read(Stored.class, pair.text(5));
+            records.put(record.storeId, record);
         }
         return records;
     }
@@ -59,18 +65,11 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
     @Override
     public SortedMap<Long, Entry> list() {
         SortedMap<Long, Entry> entries = new TreeMap<>(Long::compareUnsigned);
-        records().forEach((id, record) -> entries.put(id, entry(id, record)));
+        records().forEach((id, record) -> entries.put(id, record.entry()));
         return entries;
     }
 
-    private static Entry entry(long id, Object record) {
-        return new Entry(
-                id,
-                Instant.ofEpochSecond(JsonNumbers.unsigned(record, "since")),
-                Optional.empty(),
-                Json.text(record, "who"),
-                JsonNumbers.unsigned(record, "start_timestamp_at_begin"));
-    }
+
 
     @Override
     public List<String> begin(
@@ -82,23 +81,17 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
         Map<Long, StoreStatus> all = StoreStatus.readAll(client);
         Set<Long> evicted = LeaderEvictions.manual(client);
         for (long id : stores) {
-            Map<String, Object> record = new LinkedHashMap<>();
-            record.put("store_id", StoreStatus.json(id));
-            record.put("since", Instant.now().getEpochSecond());
-            record.put("who", who);
-            record.put("start_timestamp_at_begin", StoreStatus.require(all, id).startTime());
-            record.put(EVICTED_BEFORE, evicted.contains(id));
+            Stored record = new Stored(id, Instant.now().getEpochSecond(), who, StoreStatus.require(all, id).startTime(), evicted.contains(id));
             putIfAbsent(key(id), Json.compact(record));
-            Object stored = records().getOrDefault(id, record);
-            if (!Maintenance.mayRenew(who, Json.text(stored, "who"))) {
-                throw entry(id, stored).refusal("wait until its owner has ended it");
+            Stored stored = records().getOrDefault(id, record);
+            if (!Maintenance.mayRenew(who, stored.who)) {
+                throw stored.entry().refusal("wait until its owner has ended it");
             }
             if (!evicted.contains(id)) {
-                if (Boolean.TRUE.equals(Json.field(stored, EVICTED_BEFORE))) {
+                if (stored.evictedBefore) {
                     // The earlier eviction is gone, so the one that follows is this maintenance's
                     // own.
-                    Map<Object, Object> corrected = new LinkedHashMap<>((Map<?, ?>) stored);
-                    corrected.put(EVICTED_BEFORE, false);
+                    Stored corrected = new Stored(id, stored.since, stored.who, stored.startTimestampAtBegin, false);
                     etcd().change(
                                     "record the maintenance",
                                     KV + "Put",
@@ -123,12 +116,12 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
 
     @Override
     public void end(List<Long> stores, Set<String> owners) {
-        Map<Long, Object> records = records();
+        Map<Long, Stored> records = records();
         for (long id : stores) {
-            if (!records.containsKey(id) || !owners.contains(Json.text(records.get(id), "who"))) {
+            if (!records.containsKey(id) || !owners.contains(records.get(id).who)) {
                 continue;
             }
-            if (!Boolean.TRUE.equals(Json.field(records.get(id), EVICTED_BEFORE))
+            if (!records.get(id).evictedBefore
                     && LeaderEvictions.manual(client).contains(id)) {
                 LeaderEvictions.remove(client, id);
             }

@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.model.ClusterState.Hot;
 
 /** Reads the hot leaders as they arrive, because a large cluster's list does not fit the heap. */
 public final class HotLeaders {
-    private static final JsonFactory JSON = new JsonFactory();
+
     private static final Comparator<Hot> BY_RATE = Comparator.comparingDouble(Hot::rate);
 
     private HotLeaders() {}
@@ -36,7 +36,7 @@ public final class HotLeaders {
      */
     static List<Hot> hottest(PdClient client, String kind, int count) {
         return read(
-                client, kind, client.connection().isOffline() ? "" : "?hottest=" + count, count);
+                client, kind, client.connection().isOffline() ? "" : "hottest=" + count, count);
     }
 
     /** Returns the leaders of both lists, hottest first. */
@@ -48,19 +48,19 @@ public final class HotLeaders {
         List<Hot> kept = new ArrayList<>();
         client.read(
                 "get the hot regions",
-                PdClient.API + "hotspot/regions/" + kind + query,
+                HotApi.REGIONS.at(kind).query(query),
                 body -> {
                     kept.clear();
-                    forEachStore(
+                    HotApi.forEachLeaderStore(
                             body,
                             store -> {
-                                for (Object peer : Json.list(store, "statistics")) {
+                                for (HotApi.HotPeer peer : store.statistics()) {
                                     kept.add(
                                             new Hot(
-                                                    Json.text(peer, "region_id"),
-                                                    Json.text(peer, "store_id"),
+                                                    Long.toUnsignedString(peer.regionId()),
+                                                    Long.toUnsignedString(peer.storeId()),
                                                     kind,
-                                                    JsonNumbers.decimal(peer, "flow_bytes", 0)));
+                                                    peer.flowBytes()));
                                 }
                                 if (kept.size() > count) {
                                     kept.sort(BY_RATE.reversed());
@@ -71,20 +71,5 @@ public final class HotLeaders {
         return kept;
     }
 
-    private static void forEachStore(InputStream body, Consumer<Object> action) throws IOException {
-        try (JsonParser parser = JSON.createParser(body)) {
-            parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                boolean leaders = parser.currentName().equals("as_leader");
-                if (parser.nextToken() != JsonToken.START_OBJECT || !leaders) {
-                    parser.skipChildren();
-                    continue;
-                }
-                while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                    parser.nextToken();
-                    action.accept(Json.value(parser));
-                }
-            }
-        }
-    }
+
 }

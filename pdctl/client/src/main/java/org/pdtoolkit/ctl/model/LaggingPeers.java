@@ -15,7 +15,7 @@ final class LaggingPeers {
         LaggingPeers counts = new LaggingPeers();
         client.read(
                 "get the regions of " + store.name(),
-                "/pd/api/v1/regions/store/" + Long.toUnsignedString(store.id()),
+                RegionApi.OF_STORE.at(store.id()),
                 body -> {
                     counts.lagging = 0;
                     counts.unreported = 0;

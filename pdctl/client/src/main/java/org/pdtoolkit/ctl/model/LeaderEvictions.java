@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.SchedulingApi.SchedulerConfig;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.util.ArrayList;
@@ -29,24 +30,24 @@ public final class LeaderEvictions {
     public record Eviction(String store, String scheduler, String cause) {}
 
     /** A field of a scheduler's configuration that lists stores. */
-    private record Field(String scheduler, String name, String cause) {}
+    private record Field(String scheduler, Function<SchedulerConfig, List<Long>> stores, String cause) {}
 
     /** The scheduler to which users add stores. */
     public static final String MANUAL = "evict-leader-scheduler";
 
     private static final List<Field> FIELDS =
             List.of(
-                    new Field(MANUAL, "store-id-ranges", "added manually"),
-                    new Field("evict-slow-store-scheduler", "evict-stores", "slow disk"),
+                    new Field(MANUAL, SchedulerConfig::rangeStores, "added manually"),
+                    new Field("evict-slow-store-scheduler", SchedulerConfig::evictStores, "slow disk"),
                     new Field(
                             "evict-slow-store-scheduler",
-                            "evicted-network-slow-stores",
+                            SchedulerConfig::evictedNetworkSlowStores,
                             "slow network"),
                     new Field(
                             "evict-slow-trend-scheduler",
-                            "evict-by-trend-stores",
+                            SchedulerConfig::evictByTrendStores,
                             "rising latency"),
-                    new Field("evict-stopping-store-scheduler", "evicted-stores", "shutting down"));
+                    new Field("evict-stopping-store-scheduler", SchedulerConfig::evictedStores, "shutting down"));
 
     private LeaderEvictions() {}
 
@@ -69,17 +70,10 @@ public final class LeaderEvictions {
             if (fields.isEmpty()) {
                 continue;
             }
-            Object config = state(client, scheduler).orElse(null);
-            if (config == null) {
-                unknown.accept(scheduler);
-            }
+            SchedulerConfig config = state(client, scheduler).map(LeaderEvictions::typed).orElse(null); if (config == null) { unknown.accept(scheduler); continue; }
             for (Field field : fields) {
-                Iterable<?> stores =
-                        Json.field(config, field.name()) instanceof Map<?, ?> byStore
-                                ? byStore.keySet()
-                                : Fields.listOrEmpty(config, field.name());
-                for (Object store : stores) {
-                    evictions.add(new Eviction(String.valueOf(store), scheduler, field.cause()));
+                for (long store : Objects.requireNonNullElse(field.stores.apply(config), List.<Long>of())) {
+                    evictions.add(new Eviction(Long.toUnsignedString(store), scheduler, field.cause()));
                 }
             }
         }
@@ -95,20 +89,12 @@ public final class LeaderEvictions {
      *     list
      */
     public static Set<Long> manual(PdClient client) {
-        if (client.json("get the schedulers", API + "schedulers") instanceof List<?> running
-                && running.contains(MANUAL)) {
-            String path = API + "scheduler-config/" + MANUAL + "/list";
-            Object config = client.json("get the leader evictions", path);
-            return Json.field(config, "store-id-ranges") instanceof Map<?, ?> stores
-                    ? stores.keySet().stream()
-                            .map(id -> Long.parseUnsignedLong(id.toString()))
-                            .collect(Collectors.toSet())
-                    : Set.of();
-        }
-        Object settings = client.json("get the settings", API + "config/schedule");
-        for (Object stored : Fields.listOrEmpty(settings, "schedulers-v2")) {
-            if (Json.text(stored, "type").equals("evict-leader")
-                    && !Fields.flagOrFalse(stored, "disable")) {
+        if (client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains(MANUAL)) {
+String body = client.call("get the leader evictions", SchedulingApi.CONFIG.at(MANUAL)).body();
+List<Long> stores = Json.read(SchedulerConfig.class, body).rangeStores();
+return stores == null ? Set.of() : Set.copyOf(stores);
+}
+        for (ConfigApi.StoredScheduler stored : client.get("get the settings", ConfigApi.SCHEDULE).schedulersV2()) { if (stored.type().equals("evict-leader") && !stored.disable()) {
                 throw new CtlException(
                                 ExitCode.REFUSED,
                                 "the new PD leader has not started " + MANUAL + " yet",
@@ -123,28 +109,24 @@ public final class LeaderEvictions {
     /** Adds a store to {@link #MANUAL}. */
     static void add(PdClient client, long store) {
         String id = Long.toUnsignedString(store);
-        client.post(
-                "evict the leaders of store " + id,
-                API + "schedulers",
-                "{\"name\":\"" + MANUAL + "\",\"store_id\":" + id + "}");
+        client.call("evict the leaders of store " + id, SchedulingApi.ADD_SCHEDULER, new TreeMap<>(Map.of("name", MANUAL, "store_id", JsonNumber.unsigned(store))));
     }
 
     /** Removes a store from {@link #MANUAL}. */
     static void remove(PdClient client, long store) {
         String id = Long.toUnsignedString(store);
-        client.delete("end the eviction of store " + id, API + "schedulers/" + MANUAL + "-" + id);
+        client.call("end the eviction of store " + id, SchedulingApi.REMOVE_SCHEDULER.at(MANUAL + "-" + id));
     }
 
     /**
      * Returns a running scheduler's settings with its evicted stores; empty if those are unknown.
      */
-    public static Optional<Object> state(PdClient client, String scheduler) {
-        Object shown = config(client, scheduler);
+    public static Optional<Object> state(PdClient client, String scheduler) { Object shown = config(client, scheduler);
         boolean listsStores =
                 FIELDS.stream()
                         .filter(field -> field.scheduler().equals(scheduler))
                         .limit(1)
-                        .allMatch(field -> Json.field(shown, field.name()) != null);
+                        .allMatch(field -> shown != null && field.stores.apply(typed(shown)) != null);
         if (shown != null && listsStores) {
             return Optional.of(shown);
         }
@@ -153,17 +135,18 @@ public final class LeaderEvictions {
                         () ->
                                 ServerProgram.of(client) == ServerProgram.PD_NODE
                                         ? shown
-                                        : ClusterConfig.storedScheduler(
-                                                client,
-                                                Members.read(client).clusterId(),
-                                                scheduler),
+                                        : ClusterConfig.storedScheduler(client, client.members().clusterId(), scheduler),
                         null));
     }
 
-    private static Object config(PdClient client, String scheduler) {
-        String path = "/pd/api/v1/scheduler-config/" + scheduler + "/list";
+    /** Returns what pdctl interprets of a scheduler's settings. */
+public static SchedulerConfig typed(Object config) {
+return Json.convert(SchedulerConfig.class, config);
+}
+
+private static Object config(PdClient client, String scheduler) {
         try {
-            return ClusterConfig.parse(client.get("get the settings of " + scheduler, path).body());
+            return ClusterConfig.parse(client.call("get the settings of " + scheduler, SchedulingApi.CONFIG.at(scheduler)).body());
         } catch (CtlException e) {
             // The scheduler was just removed, or an older PD has no such endpoint for it.
             if (e.exit() == ExitCode.NOT_FOUND

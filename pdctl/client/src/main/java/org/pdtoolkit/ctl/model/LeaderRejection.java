@@ -15,12 +15,12 @@ public final class LeaderRejection {
     private LeaderRejection() {}
 
     /** Returns whether a response of {@code config} has a reject-leader label. */
-    public static boolean isSet(Object config) {
-        return !Fields.listOrEmpty(Json.field(config, "label-property"), "reject-leader").isEmpty();
+    public static boolean isSet(ConfigApi.Config config) {
+        return !config.rejectingLabels().isEmpty();
     }
 
     public static boolean hasScheduler(PdClient client) {
-        return Fields.items(client.json("get the schedulers", "/pd/api/v1/schedulers"))
+        return client.get("get the schedulers", SchedulingApi.SCHEDULERS)
                 .contains(SCHEDULER);
     }
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -22,11 +23,11 @@ public final class LeaderRpc {
      */
     public static ProtoMessage call(
             PdClient client, String what, String method, ProtoMessage request) {
-        Response listed = client.get("get the leader", Members.PATH);
-        Members members = Members.withLoadingLeader(listed.body());
+        Response listed = client.call("get the leader", MemberApi.MEMBERS);
+        Members members = Json.read(MemberApi.MEMBERS, listed.body());
         Endpoint leader = leader(members, what);
         // The caller id distinguishes pdctl from a store, from which PD may withhold the GC state.
-        long clusterId = Long.parseUnsignedLong(members.clusterId());
+        long clusterId = members.header().clusterId();
         request.with(1, new ProtoMessage().with(1, clusterId).with(3, "pdctl"));
         GrpcCall call = new GrpcCall(client.connection());
         ProtoMessage response =
@@ -67,7 +68,7 @@ public final class LeaderRpc {
      */
     public static Endpoint leader(Members members, String what) {
         return members.members().stream()
-                .filter(member -> member.name().equals(members.leader()))
+                .filter(member -> members.pdLeader() != null && member.name().equals(members.pdLeader().name()))
                 .flatMap(member -> member.clientUrls().stream())
                 .findFirst()
                 .map(url -> Endpoint.parseList(url).get(0))

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RaftApi.RefusedPeer;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -35,7 +36,7 @@ public record MemberIdentity(
         String storageDamage,
         Optional<RegionLoad> load,
         Map<String, Long> newVoters) {
-    public static final String PATH = "/pd/api/v1/admin/identity";
+
     static final MemberIdentity UNKNOWN =
             new MemberIdentity("", "", "", "", History.UNKNOWN, List.of(), List.of());
 
@@ -68,11 +69,7 @@ public record MemberIdentity(
                 "wait for the load, which takes minutes with millions of regions;"
                         + " a restart begins it again";
 
-        private static RegionLoad parse(Object tree) {
-            return new RegionLoad(
-                    Fields.unsignedOrZero(tree, "regions"),
-                    Fields.flagOrFalse(tree, "serves_timestamps"));
-        }
+
 
         /** Returns the words that follow the member's name. */
         public String text() {
@@ -93,21 +90,20 @@ public record MemberIdentity(
     public record History(String id, String predecessor, String origin, Instant started) {
         public static final History UNKNOWN = new History("", "", "", null);
 
-        /** Parses the object that the identity route and {@code storage inspect} return. */
-        public static History parse(Object tree) {
-            String id = idOf(tree, "id");
-            Instant started;
-            try {
-                started = OffsetDateTime.parse(Json.text(tree, "started")).toInstant();
-            } catch (DateTimeParseException e) {
-                started = null;
-            }
-            return new History(
-                    id,
-                    idOf(tree, "predecessor"),
-                    Json.text(tree, "origin"),
-                    id.isEmpty() ? null : started);
-        }
+    /** Converts the lineage of a data directory, which may have none. */
+public static History of(Inspection.History stored) {
+if (stored == null) {
+return UNKNOWN;
+}
+String id = known(stored.id());
+return new History(id, known(stored.predecessor()), stored.origin(), id.isEmpty() || stored.started().isEmpty() ? null : OffsetDateTime.parse(stored.started()).toInstant());
+}
+
+/** Converts the lineage of a running member. */
+public static History of(RaftApi.Lineage lineage) {
+String id = known(lineage.id());
+return new History(id, known(lineage.predecessor()), lineage.origin(), id.isEmpty() ? null : lineage.started());
+}
 
         /** Returns whether a restore or force-new-cluster has begun the history. */
         public boolean isRecovery() {
@@ -120,67 +116,29 @@ public record MemberIdentity(
         }
     }
 
-    /** A refused peer. {@code history} is the id of the peer's history. */
-    public record RefusedPeer(
-            String memberId, List<String> peerUrls, String history, String reason) {
-        /** Returns the peer's URLs, or its id if they are unknown. */
-        public String label() {
-            return peerUrls.isEmpty() ? "member " + memberId : String.join(",", peerUrls);
-        }
-    }
+
 
     /** Returns the PD cluster id of the member at the client's address. */
     public static String clusterIdOf(PdClient client) {
-        Object identity = client.jsonIfServed("get the cluster id", PATH);
-        return identity == null ? Members.read(client).clusterId() : parse(identity).clusterId();
-    }
+return client.getIfServed("get the cluster id", RaftApi.IDENTITY).map(identity -> known(identity.clusterId())).orElseGet(() -> client.members().clusterId());
+}
 
-    /** Like {@link #read}, but needs no leader, and fails for a server without an identity. */
-    public static MemberIdentity readLocal(PdClient client) {
-        return parse(Json.parse(client.getLocal("get the identity", PATH).body()));
-    }
+    /** Reads the member at the client's address. Needs no leader, and fails on pd-server. */
+public static MemberIdentity readLocal(PdClient client) {
+RaftApi.Identity self = client.getLocal("get the identity", RaftApi.IDENTITY);
+return new MemberIdentity(self.name(), known(self.memberId()), known(self.raftClusterId()), known(self.clusterId()), History.of(self.history()), self.peerUrls(), self.refusedPeers(), self.state(), self.storageDamage(), Optional.ofNullable(self.loading()).map(load -> new RegionLoad(load.regions(), load.servesTimestamps())), self.newVoters().stream().collect(Collectors.toMap(RaftApi.NewVoter::memberId, RaftApi.NewVoter::knownInMs, Math::max)));
+}
 
-    static MemberIdentity parse(Object tree) {
-        return new MemberIdentity(
-                Json.text(tree, "name"),
-                idOf(tree, "member_id"),
-                idOf(tree, "raft_cluster_id"),
-                idOf(tree, "cluster_id"),
-                History.parse(Json.field(tree, "history")),
-                strings(tree, "peer_urls"),
-                Fields.listOrEmpty(tree, "refused_peers").stream()
-                        .map(MemberIdentity::refused)
-                        .toList(),
-                Json.text(tree, "state"),
-                Json.text(tree, "storage_damage"),
-                Optional.ofNullable(Json.field(tree, "loading")).map(RegionLoad::parse),
-                Fields.listOrEmpty(tree, "new_voters").stream()
-                        .collect(
-                                Collectors.toMap(
-                                        voter -> idOf(voter, "member_id"),
-                                        voter -> Fields.unsignedOrZero(voter, "known_in_ms"),
-                                        Math::max)));
-    }
 
-    private static RefusedPeer refused(Object tree) {
-        Object history = Json.field(tree, "history");
-        return new RefusedPeer(
-                idOf(tree, "member_id"),
-                strings(tree, "peer_urls"),
-                history instanceof String ? idOf(tree, "history") : idOf(history, "id"),
-                Json.text(tree, "reason"));
-    }
 
-    /** Returns an id field, with an empty string for 0. */
-    public static String idOf(Object tree, String field) {
-        String id = Json.text(tree, field);
-        return id.equals("0") ? "" : id;
-    }
 
-    /** Returns an array field as strings. */
-    public static List<String> strings(Object tree, String field) {
-        return Fields.listOrEmpty(tree, field).stream().map(String::valueOf).toList();
-    }
+
+    /** Returns an id, with an empty string for 0. */
+public static String known(String id) {
+return id.equals("0") ? "" : id;
+}
+
+
 
     /** Returns whether the configured peer URLs are known to differ from the stored ones. */
     public boolean hasMovedFrom(List<String> storedPeerUrls) {

@@ -38,22 +38,6 @@ public final class MemberLocations {
     }
 
     private static Map<String, String> labels(Connection connection, Member member) {
-        Map<String, String> labels = new HashMap<>();
-        if (member.reachable()) {
-            PdClient client = new PdClient(connection.withEndpoints(member.endpoints()));
-            Object config =
-                    Cancellation.orElse(
-                            () ->
-                                    Json.parse(
-                                            client.getLocal(
-                                                            "get the labels",
-                                                            PdClient.API + "config")
-                                                    .body()),
-                            null);
-            if (Json.field(config, "labels") instanceof Map<?, ?> all) {
-                all.forEach((key, value) -> labels.put(key.toString(), String.valueOf(value)));
-            }
-        }
-        return labels;
-    }
+        PdClient client = member.reachable() ? new PdClient(connection.withEndpoints(member.endpoints())) : null;
+return client == null ? Map.of() : Cancellation.orElse(() -> client.getLocal("get the labels", ConfigApi.ALL).labels(), Map.of()); }
 }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RaftApi.RaftState;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -122,8 +124,9 @@ public record MemberStates(
      * @param identity {@link MemberIdentity#UNKNOWN} if the member is unreachable
      * @param contact by the member's own word; {@link ClusterHealth} also asks the others
      * @param lag the number of committed log entries that the member lacks; {@code null} if unknown
+     * @param raft {@code null} except after {@link #withRaftStates}, on pd-node
      */
-    public record Member(
+public record Member(
             String id,
             String name,
             List<String> peerUrls,
@@ -134,8 +137,7 @@ public record MemberStates(
             Probe probe,
             CtlException failure,
             MemberIdentity identity,
-            Contact contact,
-            Long lag) {
+            Contact contact, Long lag, RaftState raft) {
         /** Creates a member of which no more is known than its status. */
         public Member(
                 String id, String name, List<String> clientUrls, String address, Status status) {
@@ -150,8 +152,7 @@ public record MemberStates(
                     null,
                     null,
                     MemberIdentity.UNKNOWN,
-                    status.contact(),
-                    null);
+                    status.contact(), null, null);
         }
 
         Member with(Contact known, Long behind) {
@@ -166,9 +167,33 @@ public record MemberStates(
                     probe,
                     failure,
                     identity,
-                    known,
-                    behind);
-        }
+                    known, behind, raft); }
+
+private Member withRaft(Connection connection) {
+PdClient client = reachable() ? new PdClient(connection.withEndpoints(endpoints())) : null;
+RaftState state = client == null ? null : Cancellation.orElse(() -> client.getLocal("get the Raft state", RaftApi.STATE), null);
+return new Member(id, name, peerUrls, clientUrls, learner, address, status, probe, failure, identity, contact, lag, state);
+}
+
+/** Returns whether the member has reported its role, term and indexes. */
+public boolean hasState() {
+return raft != null || reachable() && role() != Role.UNKNOWN;
+}
+
+/** Returns the role as a word. Only {@link #raft} tells a candidate from a follower. */
+public String roleName() {
+return raft == null ? role().name().toLowerCase(Locale.ROOT) : raft.role();
+}
+
+/** Returns the Raft term, or 0 if it is unknown. */
+public long term() {
+return raft == null ? status.term() : raft.term();
+}
+
+/** Returns why the member has no {@linkplain #hasState state}, or an empty string. */
+public String whyUnread() {
+return hasState() || failure == null ? "" : failure.getMessage();
+}
 
         public boolean healthy() {
             return contact == Contact.IN_CONTACT || contact == Contact.PINGED;
@@ -289,7 +314,17 @@ public record MemberStates(
                 chosen.newVoters());
     }
 
-    /** Returns the only copy that runs under the member's name, in whichever history. */
+    /** Also reads each member's whole Raft state, and returns the members sorted by label. */
+public List<Member> withRaftStates(Connection connection) {
+return ParallelReads.map(members, member -> member.withRaft(connection)).stream().sorted(Comparator.comparing(Member::label)).toList();
+}
+
+/** Returns the label of the Raft leader that a member names, or an empty string. */
+public String leaderOf(Member member) {
+return member.raft != null ? member.raft.raftLeader() : members.stream().filter(other -> other.id.equals(member.status.leaderId())).map(Member::label).findFirst().orElse("");
+}
+
+/** Returns the only copy that runs under the member's name, in whichever history. */
     public Optional<OnlyCopy> onlyCopyOf(Member member) {
         return onlyCopies.stream().filter(copy -> copy.name().equals(member.name())).findFirst();
     }
@@ -310,7 +345,7 @@ public record MemberStates(
 
     private static CtlException noMemberList(Connection connection) {
         try {
-            MemberHealth.readLocal(new PdClient(connection));
+            new PdClient(connection).getLocal("get the members", MemberApi.HEALTH);
         } catch (CtlException e) {
             return e;
         }
@@ -335,8 +370,7 @@ public record MemberStates(
                 report == null ? null : report.probe(),
                 atStoredUrl ? report.failure() : failureOf(listed, found),
                 report == null ? MemberIdentity.UNKNOWN : report.identity(),
-                status.contact(),
-                null);
+                status.contact(), null, null);
     }
 
     private static CtlException failureOf(Listed member, Discovery found) {

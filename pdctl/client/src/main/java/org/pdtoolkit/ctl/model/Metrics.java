@@ -45,7 +45,7 @@ public record Metrics(List<String> lines) {
     public static Metrics read(PdClient client) {
         List<String> lines = new ArrayList<>();
         client.read(
-                new Request("get the metrics", "GET", "/metrics", null).local(),
+                new Request("get the metrics", EtcdApi.METRICS).local(),
                 body -> {
                     lines.clear();
                     BufferedReader text =

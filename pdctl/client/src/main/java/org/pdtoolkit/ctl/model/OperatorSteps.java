@@ -38,11 +38,11 @@ final class OperatorSteps {
     private OperatorSteps() {}
 
     /** Combines the stores with the steps of the operators that have the given descriptions. */
-    static ClusterFacts facts(Collection<StoreHealth> stores, List<?> operators) {
+    static ClusterFacts facts(Collection<StoreHealth> stores, List<String> operators) {
         Map<Long, List<Step>> steps = new HashMap<>();
         Set<Long> unknown = new HashSet<>();
-        for (Object description : operators) {
-            String regionId = OperatorText.of(String.valueOf(description)).region();
+        for (String description : operators) {
+            String regionId = OperatorText.of(description).region();
             if (regionId.isEmpty()) {
                 throw new CtlException(
                         ExitCode.FAILED,
@@ -51,7 +51,7 @@ final class OperatorSteps {
             }
             long region = Long.parseUnsignedLong(regionId);
             List<Step> remaining = new ArrayList<>();
-            Optional<List<String>> texts = OperatorText.remainingSteps(description.toString());
+            Optional<List<String>> texts = OperatorText.remainingSteps(description);
             if (texts.isPresent()
                     && texts.get().stream().allMatch(text -> parse(text, remaining))) {
                 steps.put(region, remaining);

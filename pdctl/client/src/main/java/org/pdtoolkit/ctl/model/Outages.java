@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.schedule.rule.Rule;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.time.Duration;
@@ -264,22 +265,17 @@ public final class Outages {
 
     /** Like {@link #tolerance}, but returns null instead of downloading the regions. */
     public FaultTolerance serverTolerance() {
-        Object computed =
-                client.jsonIfServed("get the fault tolerance", API + "stores/fault-tolerance");
-        return computed == null ? null : OutageJson.tolerance(computed);
+        return client.getIfServed("get the fault tolerance", OutageApi.TOLERANCE).map(OutageApi.Tolerance::tolerance).orElse(null);
     }
 
     private OutageVerdict evaluate(Collection<Long> stores, Set<Long> notCounting) {
         if (firstStores == null && !client.connection().isOffline()) {
-            String path =
-                    "stores/ok-to-stop?heard_within_ms="
+            String query = "heard_within_ms="
                             + elapsedMillis()
                             + parameters("store_id", stores)
                             + parameters("may_stop", notCounting)
                             + parameters("may_stop", mayStop == null ? List.of() : mayStop);
-            Object computed = client.jsonIfServed("check the stores", API + path);
-            if (computed != null) {
-                return OutageJson.verdict(computed);
+            Optional<OutageApi.Verdict> computed = client.getIfServed("check the stores", OutageApi.OK_TO_STOP.query(query)); if (computed.isPresent()) { return computed.get().verdict();
             }
         }
         OutageCheck check = new OutageCheck(facts(notCounting), stores, 0);
@@ -293,20 +289,22 @@ public final class Outages {
                 .collect(Collectors.joining());
     }
 
-    private Object get(String what, String path) {
-        return client.json("get " + what, API + path);
-    }
 
-    private List<?> list(String what, String path) {
-        return Fields.items(get(what, path));
-    }
+
+
 
     private ClusterFacts facts(Set<Long> notCounting) {
-        return OperatorSteps.facts(health(leaving(notCounting)), list("the operators", "operators"))
-                .with(ReplicationStatus.read(client).mode(), () -> RuleJson.read(client));
+        return OperatorSteps.facts(health(leaving(notCounting)), client.get("get the operators", SchedulingApi.OPERATORS))
+                .with(ReplicationStatus.read(client).mode(), () -> rules());
     }
 
-    /** Returns the stores that are shutting down or that are about to be restarted. */
+    /** Returns all rules. While placement rules are off, one rule stands for max-replicas. */
+private List<Rule> rules() {
+ConfigApi.Replication settings = client.get("get the replication settings", ConfigApi.REPLICATION);
+return settings.enablePlacementRules() ? client.get("get the placement rules", RuleApi.RULES).stream().map(rule -> rule.input().stored()).toList() : List.of(Rule.of("pd", "default", Rule.Role.VOTER, (int) settings.maxReplicas()));
+}
+
+/** Returns the stores that are shutting down or that are about to be restarted. */
     private Set<Long> leaving(Set<Long> notCounting) {
         List<String> schedulers = new ArrayList<>(List.of("evict-stopping-store-scheduler"));
         List<Long> stores = new ArrayList<>(mayStop == null ? List.of() : mayStop);
@@ -321,7 +319,7 @@ public final class Outages {
             // Another tool may have removed the eviction of a store that is still in maintenance.
             stores.addAll(StoreMaintenance.listIfPossible(client).keySet());
         }
-        schedulers.retainAll(list("the schedulers", "schedulers"));
+        schedulers.retainAll(client.get("get the schedulers", SchedulingApi.SCHEDULERS));
         for (LeaderEvictions.Eviction eviction : LeaderEvictions.read(client, schedulers)) {
             stores.add(Long.parseUnsignedLong(eviction.store()));
         }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RaftApi.Peers;
+import org.pdtoolkit.api.RaftApi;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +46,25 @@ public record PeerLinks(Map<String, Set<String>> connected) {
         return new PeerLinks(connected);
     }
 
-    /** Returns null if the member does not report its connections. */
+    /** Reads the connections of the client's member, or returns empty if it lacks the endpoint. */
+public static Optional<Peers> of(PdClient client) {
+try {
+return Optional.of(client.getLocal("get the peer connections", RaftApi.PEERS));
+} catch (CtlException e) {
+if (e.is(Reason.MISSING_ROUTE) || e.exit() == ExitCode.NOT_FOUND) {
+return Optional.empty();
+}
+throw e;
+}
+}
+
+/** Returns null if the member does not report its connections. */
     private static Set<String> peersOf(PdClient client) {
-        Optional<PeerView> view = PeerView.read(client);
+        Optional<Peers> view = of(client);
         if (view.isPresent()) {
-            return view.get().peers().stream()
-                    .filter(PeerView.Peer::connected)
-                    .map(PeerView.Peer::id)
+            return view.get().members().stream()
+                    .filter(RaftApi.PeerLink::connected)
+                    .map(RaftApi.PeerLink::memberId)
                     .collect(Collectors.toSet());
         }
         List<Matcher> series =

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,7 +100,7 @@ public final class Reconnector {
     private Map<Endpoint, String> others() {
         boolean secure = given.endpoints().stream().anyMatch(Reconnector::isSecure);
         Map<Endpoint, String> others = new LinkedHashMap<>();
-        for (Members.Member member : known.members()) {
+        for (MemberApi.Member member : known.members()) {
             MemberReport.endpoints(member.clientUrls()).stream()
                     .filter(endpoint -> !current.contains(endpoint))
                     .filter(endpoint -> !secure || isSecure(endpoint))
@@ -120,7 +122,7 @@ public final class Reconnector {
 
     private State state(List<Endpoint> endpoints) {
         try {
-            probe(endpoints).getLocal("confirm the quorum", Discovery.LINEARIZABLE_READ);
+            probe(endpoints).callLocal("confirm the quorum", EtcdApi.LINEARIZABLE_READ);
             return State.SERVES;
         } catch (CtlException e) {
             Cancellation.check();
@@ -136,7 +138,7 @@ public final class Reconnector {
 
     private boolean responds(List<Endpoint> endpoints) {
         try {
-            probe(endpoints).getLocal("ping", "/pd/api/v1/ping");
+            probe(endpoints).callLocal("ping", MemberApi.PING);
             return true;
         } catch (CtlException e) {
             Cancellation.check();

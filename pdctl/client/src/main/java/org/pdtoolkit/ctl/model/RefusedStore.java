@@ -9,26 +9,26 @@ import org.pdtoolkit.units.GoDuration;
 /** A store that pd-node has refused in the last ten minutes. pd-server does not report them. */
 public record RefusedStore(RefusedStores.Refusal refusal, long ageMillis) {
     /** Evaluates a response of the store list. */
-    public static List<RefusedStore> list(Object storeList) {
-        return Fields.listOrEmpty(storeList, "refused_stores").stream()
+    public static List<RefusedStore> list(StoreApi.Stores storeList) {
+        return storeList.refusedStores().stream()
                 .map(RefusedStore::of)
                 .toList();
     }
 
-    private static RefusedStore of(Object json) {
+    private static RefusedStore of(StoreApi.RefusedStore json) {
         RefusedStores.Cause cause =
                 Stream.of(RefusedStores.Cause.values())
-                        .filter(known -> known.text().equals(Json.text(json, "cause")))
+                        .filter(known -> known.text().equals(json.cause()))
                         .findAny()
                         .orElse(RefusedStores.Cause.INVALID);
         return new RefusedStore(
                 new RefusedStores.Refusal(
-                        Fields.unsignedOrZero(json, "id"),
-                        Json.text(json, "address"),
+                        json.id(),
+                        json.address(),
                         cause,
-                        Json.text(json, "reason"),
-                        Json.text(json, "next_step")),
-                Fields.unsignedOrZero(json, "age_ms"));
+                        json.reason(),
+                        json.nextStep()),
+                json.ageMs());
     }
 
     /** Returns whether this is the store of this cluster that has the given id. */

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RegionApi.Regions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,36 +41,23 @@ public final class RegionLists {
     }
 
     /** Streams the body of a list. A retry on another member calls the reader again. */
-    public void body(String path, BodyReader reader) {
-        Request request = new Request("get the regions", "GET", path, null);
+    public void body(Route<?> route, BodyReader reader) {
+        Request request = new Request("get the regions", route);
         client.read(local ? request.local() : request, reader);
     }
 
     /** Returns the number of all regions, or -1 if it is unknown. */
     public long count() {
-        long[] count = {-1};
-        return Cancellation.orElse(
-                () -> {
-                    body(
-                            PdClient.API + "regions/count",
-                            body ->
-                                    count[0] =
-                                            RegionScan.parse(body, (region, same) -> {})
-                                                    .getOrDefault("count", -1L));
-                    return count[0];
-                },
-                -1L);
-    }
+        return Cancellation.orElse(() -> (local ? client.getLocal("get the regions", RegionApi.COUNT) : client.get("get the regions", RegionApi.COUNT)).count(), -1L); }
 
     /**
      * Passes the wanted regions of a list to {@code action}; after a retry, some of them again.
      *
      * @return how many regions the list lacks, which only a debug bundle leaves out
      */
-    public long read(String path, Predicate<Region> wanted, Consumer<Listed> action) {
+    public long read(Route<?> route, Predicate<Region> wanted, Consumer<Listed> action) {
         long[] missing = {0};
-        body(
-                path,
+        body(route,
                 body -> {
                     missing[0] = 0;
                     long count =
@@ -80,7 +68,7 @@ public final class RegionLists {
                                                 return wanted.test(region);
                                             },
                                             action)
-                                    .getOrDefault("count", 0L);
+                                    .count();
                     missing[0] += count;
                 });
         return Math.max(0, missing[0]);
@@ -96,7 +84,7 @@ public final class RegionLists {
                 List<Listed> selected = new ArrayList<>();
                 List<Bytes> ends = new ArrayList<>();
                 body(
-                        RegionScan.pagePath(new KeySpan(reached, span.end())),
+                        RegionScan.page(new KeySpan(reached, span.end())),
                         body -> {
                             selected.clear();
                             ends.clear();
@@ -118,33 +106,19 @@ public final class RegionLists {
     }
 
     /** Parses a list, and returns the numbers beside it as {@link RegionScan#parse} does. */
-    public static Map<String, Long> select(
-            InputStream body, Predicate<Region> wanted, Consumer<Listed> action)
-            throws IOException {
-        Window window = new Window(body);
-        return RegionScan.walk(
-                window,
-                parser -> {
-                    window.keepFrom(parser.currentTokenLocation().getByteOffset());
-                    RegionScan.region(
-                            parser,
-                            (region, count) -> {
-                                if (wanted.test(region)) {
-                                    String json =
-                                            window.textUntil(
-                                                    parser.currentTokenLocation().getByteOffset()
-                                                            + 1);
-                                    // Older releases of PD indent their lists.
-                                    action.accept(
-                                            new Listed(
-                                                    region,
-                                                    json.indexOf('\n') < 0
-                                                            ? json
-                                                            : Json.compact(Json.parse(json))));
-                                }
-                            });
-                });
-    }
+    public static Regions select(InputStream body, Predicate<Region> wanted, Consumer<Listed> action) throws IOException {
+Window window = new Window(body);
+return RegionApi.stream(window, in -> {
+window.keepFrom(in.currentTokenLocation().getByteOffset());
+Region region = ApiJson.read(RegionApi.RegionInfo.class, in).region();
+if (wanted.test(region)) {
+String json = window.textUntil(in.currentTokenLocation().getByteOffset() + 1);
+// Older releases of PD indent their lists.
+action.accept(new Listed(region, json.indexOf('\n') < 0 ? json : Json.compact(Json.parse(json))));
+}
+return true;
+});
+}
 
     /** Returns a list with only the wanted regions. */
     public static String filtered(String list, Predicate<Region> wanted) {
@@ -154,9 +128,7 @@ public final class RegionLists {
                     new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)),
                     wanted,
                     listed -> kept.add(listed.json()));
-        } catch (IOException e) {
-            throw RegionScan.invalid(e);
-        }
+        } catch (IOException | InvalidJsonException e) { throw Json.invalid(e); }
         return json(kept);
     }
 

@@ -66,9 +66,7 @@ public final class RegionQueries {
      * @param limit at most {@link RegionScan#PAGE_REGIONS}
      */
     public Optional<Page> read(KeySpan span, RegionMeasure order, int limit) {
-        String path =
-                PdClient.API
-                        + "regions/query?limit="
+        String query = "limit="
                         + limit
                         + (order == null ? "" : "&sort=" + order.word())
                         + "&start_key="
@@ -78,17 +76,15 @@ public final class RegionQueries {
                         + filters;
         Page[] page = new Page[1];
         try {
-            lists.body(
-                    path,
+            lists.body(RegionApi.QUERY.query(query),
                     body -> {
                         List<RegionLists.Listed> regions = new ArrayList<>();
-                        Map<String, Long> counts =
+                        RegionApi.Regions counts =
                                 RegionLists.select(body, any -> true, regions::add);
-                        page[0] =
-                                new Page(
-                                        regions,
-                                        required(counts, "matched"),
-                                        required(counts, "unreported"));
+                        if (counts.matched() == null || counts.unreported() == null) {
+throw InvalidJsonException.missing(counts.matched() == null ? "matched" : "unreported");
+}
+page[0] = new Page(regions, counts.matched(), counts.unreported());
                     });
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
@@ -99,10 +95,5 @@ public final class RegionQueries {
         return Optional.of(page[0]);
     }
 
-    private static long required(Map<String, Long> counts, String name) {
-        if (!counts.containsKey(name)) {
-            throw Fields.missing(name);
-        }
-        return counts.get(name);
-    }
+
 }

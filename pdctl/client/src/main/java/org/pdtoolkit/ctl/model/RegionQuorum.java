@@ -67,10 +67,7 @@ public record RegionQuorum(
             Tally[] one = new Tally[1];
             client.read(
                     "get the regions of store " + id,
-                    "/pd/api/v1/regions/store/"
-                            + id
-                            + "?distinct"
-                            + (others.length() > QUERY_CHARS_MAX ? "" : others),
+                    RegionApi.OF_STORE.at(id).query("distinct" + (others.length() > QUERY_CHARS_MAX ? "" : others)),
                     body -> one[0] = scan(body, stores, scanned));
             all.add(one[0]);
             scanned.add(store);
@@ -85,7 +82,7 @@ public record RegionQuorum(
     private static boolean hasQuorum(Region region, StoreLiveness stores) {
         List<Peer> peers = region.peers();
         if (peers.isEmpty()) {
-            throw Fields.missing("peers");
+            throw InvalidJsonException.missing("peers");
         }
         return !RegionHealth.lacksQuorum(peers, i -> stores.stopped(peers.get(i).storeId()));
     }
@@ -99,7 +96,7 @@ public record RegionQuorum(
     private static Tally scan(InputStream body, StoreLiveness stores, List<Long> scanned)
             throws IOException {
         Tally tally = new Tally();
-        Map<String, Long> numbers =
+        RegionApi.Regions counts =
                 RegionScan.parse(
                         body,
                         (region, count) -> {
@@ -108,7 +105,7 @@ public record RegionQuorum(
                                 tally.add(region, count, stores);
                             }
                         });
-        tally.coversAllStores = numbers.containsKey("stores");
+        tally.coversAllStores = counts.stores() != null;
         return tally;
     }
 

@@ -44,18 +44,16 @@ public record RegionRepairs(
      *     better locations
      */
     public static RegionRepairs read(PdClient client, String examine) {
-        Object json;
+        RegionApi.Repairs json;
         try {
             json =
-                    client.json(
-                            "check the repairs",
-                            PdClient.API + "regions/repairs?examine=" + examine);
+                    client.get("check the repairs", RegionApi.REPAIRS.query("examine=" + examine));
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
                 throw e;
             }
             String first =
-                    client.get("get the regions", PdClient.API + "regions/key?key=&limit=256")
+                    client.call("get the regions", RegionApi.SCAN.query("key=&limit=256"))
                             .body();
             long unreported =
                     RegionScan.list(first).stream()
@@ -63,20 +61,9 @@ public record RegionRepairs(
                             .count();
             return new RegionRepairs(true, unreported, false, false, Map.of());
         }
-        Map<State, List<Long>> regions = new EnumMap<>(State.class);
-        for (State state : State.values()) {
-            List<Long> ids = Fields.ids(json, state.name().toLowerCase(Locale.ROOT));
-            if (!ids.isEmpty()) {
-                regions.put(state, ids);
-            }
-        }
-        return new RegionRepairs(
-                false,
-                Fields.unsigned(json, "unreported"),
-                Fields.flag(json, "holes"),
-                Fields.flag(json, "complete"),
-                regions);
-    }
+        Map<State, List<Long>> regions = new EnumMap<>(Map.of(State.BLOCKED, json.blocked(), State.WAITING, json.waiting(), State.QUEUED, json.queued(), State.RUNNING, json.running(), State.DEFERRED, json.deferred()));
+regions.values().removeIf(List::isEmpty);
+return new RegionRepairs(false, json.unreported(), json.holes(), json.complete(), regions); }
 
     public List<Long> in(State state) {
         return regions.getOrDefault(state, List.of());

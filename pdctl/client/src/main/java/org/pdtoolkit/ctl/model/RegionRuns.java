@@ -30,15 +30,17 @@ public final class RegionRuns {
     public static List<RegionRun> read(
             PdClient client, KeySpan span, int prefixBytes, Consumer<String> progress) {
         List<RegionRun> runs = new ArrayList<>();
-        String path =
-                "/pd/api/v1/stats/ranges?prefix_bytes="
+        String query = "prefix_bytes="
                         + prefixBytes
                         + "&start_key="
                         + RegionScan.escaped(span.start())
                         + "&end_key="
                         + RegionScan.escaped(span.end());
         try {
-            client.read("get the region statistics", path, body -> parse(body, runs));
+            client.read("get the region statistics", RegionApi.RANGE_STATS.query(query), body -> {
+runs.clear();
+RegionApi.forEachRun(body, runs::add);
+});
             return runs;
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
@@ -79,28 +81,9 @@ public final class RegionRuns {
         return next == spans.size();
     }
 
-    private static void parse(InputStream body, List<RegionRun> runs) throws IOException {
-        runs.clear();
-        try (JsonParser parser = new JsonFactory().createParser(body)) {
-            parser.nextToken();
-            while (parser.nextToken() != null) {
-                if (parser.currentToken() == JsonToken.START_OBJECT) {
-                    runs.add(run(Json.value(parser)));
-                }
-            }
-        }
-    }
 
-    private static RegionRun run(Object json) {
-        return new RegionRun(
-                new KeySpan(key(json, "start_key"), key(json, "end_key")),
-                Fields.unsigned(json, "count"),
-                Fields.unsigned(json, "unreported"),
-                Fields.unsignedOrZero(json, "size_mib"),
-                Fields.unsignedOrZero(json, "keys"),
-                Fields.unsignedOrZero(json, "write_rate"),
-                Fields.unsignedOrZero(json, "read_rate"));
-    }
+
+
 
     /** Returns a field that has a key in hex. */
     public static Bytes key(Object json, String name) {

@@ -49,10 +49,6 @@ public record RegionStates(StoreLiveness stores, ClusterFacts facts) {
 
     /** Reads the setting {@code location-labels}. */
     public static List<String> locationLabels(PdClient client) {
-        String labels =
-                Json.text(
-                        client.json("get the settings", PdClient.API + "config/replicate"),
-                        "location-labels");
-        return labels.isEmpty() ? List.of() : List.of(labels.split(",", -1));
+        return client.get("get the settings", ConfigApi.REPLICATION).locationKeys();
     }
 }

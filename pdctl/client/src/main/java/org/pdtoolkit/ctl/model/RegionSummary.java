@@ -30,7 +30,7 @@ public record RegionSummary(
         Map<List<Long>, List<Long>> combinations = new HashMap<>();
         client.read(
                 "get the regions",
-                "/pd/api/v1/regions",
+                RegionApi.REGIONS,
                 body -> {
                     regions.clear();
                     RegionScan.parse(

@@ -20,30 +20,20 @@ import org.pdtoolkit.schedule.replication.SiteReplication;
  * @param progress the share of the regions that have caught up in sync_recover
  */
 public record ReplicationStatus(SiteReplication mode, double progress) {
-    private static final String DR = "dr-auto-sync";
+
 
     /** Reads the mode, which takes one request unless it is dr-auto-sync. */
     public static ReplicationStatus read(PdClient client) {
-        Object section =
-                client.jsonIfServed("get the replication mode", API + "config/replication-mode");
-        if (section != null) {
-            // A missing mode must not pass for majority.
-            Fields.text(section, "replication-mode");
-        }
-        return read(client, section);
-    }
+return client.getIfServed("get the replication mode", ConfigApi.REPLICATION_MODE).map(section -> read(client, section)).orElse(new ReplicationStatus(SiteReplication.MAJORITY, 0));
+}
 
     /** Like {@link #read(PdClient)}, for a caller that has the section {@code replication-mode}. */
-    public static ReplicationStatus read(PdClient client, Object section) {
+    public static ReplicationStatus read(PdClient client, ConfigApi.ReplicationMode section) {
         SiteReplication mode = configured(SiteReplication.MAJORITY, section);
         if (!mode.enabled()) {
             return new ReplicationStatus(mode, 0);
         }
-        Object json =
-                Json.field(
-                        client.json(
-                                "get the state of dr-auto-sync", API + "replication_mode/status"),
-                        DR);
+        ClusterApi.DrProgress json = client.get("get the state of dr-auto-sync", ClusterApi.REPLICATION_STATUS).drAutoSync();
         SiteReplication stated = withStatus(mode, json, List.of());
         if ((stated.is(DrState.ASYNC) || stated.is(DrState.ASYNC_WAIT))
                 && !stated.status().connected()) {
@@ -58,45 +48,32 @@ public record ReplicationStatus(SiteReplication mode, double progress) {
                                     .map(StoreStatus::id)
                                     .toList());
         }
-        return new ReplicationStatus(stated, Fields.decimalOr(json, "recover_progress", 0));
+        return new ReplicationStatus(stated, json.recoverProgress());
     }
 
     /** Adds a status in the form of the HTTP API or of the stored record. */
     public static SiteReplication withStatus(
-            SiteReplication mode, Object json, List<Long> available) {
+            SiteReplication mode, ClusterApi.DrProgress json, List<Long> available) {
         DrStatus status =
-                DrState.of(Json.text(json, "state"))
+                DrState.of(json.state())
                         .map(state ->
                                 new DrStatus(
                                         state,
-                                        Fields.unsignedOrZero(json, "state_id"),
+                                        json.stateId(),
                                         0,
                                         available,
-                                        Fields.flagOrFalse(json, "dr_connected")))
+                                        json.drConnected()))
                         .orElse(SiteReplication.NO_STATUS);
         return new SiteReplication(mode.enabled(), mode.zones(), status, Set.of());
     }
 
-    /** Applies the mode and the labels in a whole or partial section {@code replication-mode}. */
-    public static SiteReplication configured(SiteReplication old, Object section) {
-        String name = text(section, "replication-mode", old.enabled() ? DR : "");
-        Object json = Json.field(section, DR);
-        DrZones zones = old.zones();
-        return new SiteReplication(
-                name.replace('_', '-').equalsIgnoreCase(DR),
-                new DrZones(
-                        text(json, "label-key", zones.label()),
-                        text(json, "primary", zones.primary()),
-                        text(json, "dr", zones.dr()),
-                        0,
-                        0),
-                old.status(),
-                Set.of());
-    }
+    /** Returns the mode and the labels of the section {@code replication-mode}. */
+public static SiteReplication configured(SiteReplication old, ConfigApi.ReplicationMode section) {
+ConfigApi.Sites sites = section.drAutoSync();
+return new SiteReplication(section.replicationMode().replace('_', '-').equalsIgnoreCase("dr-auto-sync"), new DrZones(sites.labelKey(), sites.primary(), sites.dr(), 0, 0), old.status(), Set.of());
+}
 
-    private static String text(Object json, String name, String otherwise) {
-        return Json.field(json, name) instanceof String value ? value : otherwise;
-    }
+
 
     /** Returns the site of each store id; an empty string for an unknown store. */
     public LongFunction<String> sites(StoreLiveness stores) {

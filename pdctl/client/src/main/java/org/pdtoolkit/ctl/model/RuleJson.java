@@ -17,7 +17,7 @@ public final class RuleJson {
     /** Returns all rules. While placement rules are off, one rule stands for max-replicas. */
     public static List<Rule> read(PdClient client) {
         Object replication = client.json("get the replication settings", CONFIG + "replicate");
-        if (!ClusterConfig.placementRulesEnabled(replication)) {
+        if (!replication.enablePlacementRules()) {
             int replicas = (int) Fields.unsigned(replication, "max-replicas");
             return List.of(Rule.of("pd", "default", Rule.Role.VOTER, replicas));
         }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.ConfigApi.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,22 +46,21 @@ public record SchedulingBlock(
      * @param defaultValue PD's default value
      */
     private record Switch(
-            String name,
+            String name, Function<Schedule, Object> stored,
             Predicate<String> off,
             String defaultValue,
             String effect,
             Set<Work> stops) {
-        static Switch limit(String name, String defaultValue, String effect, Work... stops) {
-            return new Switch(name, "0"::equals, defaultValue, effect, Set.of(stops));
+        static Switch limit(String name, Function<Schedule, Object> stored, String defaultValue, String effect, Work... stops) {
+            return new Switch(name, stored, "0"::equals, defaultValue, effect, Set.of(stops));
         }
 
-        static Switch flag(String name, String effect) {
-            return new Switch(name, "false"::equals, "true", effect, Set.of());
+        static Switch flag(String name, Function<Schedule, Object> stored, String effect) {
+            return new Switch(name, stored, "false"::equals, "true", effect, Set.of());
         }
 
-        static Switch delay(String name, Duration least, String defaultValue, String effect) {
-            return new Switch(
-                    name,
+        static Switch delay(String name, Function<Schedule, Object> stored, Duration least, String defaultValue, String effect) {
+            return new Switch(name, stored,
                     value -> !value.isEmpty() && GoDuration.parseMillis(value) >= least.toMillis(),
                     defaultValue,
                     effect,
@@ -71,54 +71,54 @@ public record SchedulingBlock(
     private static final List<Switch> SWITCHES =
             List.of(
                     new Switch(
-                            "halt-scheduling",
+                            "halt-scheduling", Schedule::haltScheduling,
                             "true"::equals,
                             "false",
                             "PD repairs, drains and balances nothing",
                             ALL),
                     new Switch(
-                            "scheduler-max-waiting-operator",
+                            "scheduler-max-waiting-operator", Schedule::schedulerMaxWaitingOperator,
                             "0"::equals,
                             "5",
                             "PD rejects the operators of all checkers and schedulers",
                             ALL),
                     Switch.limit(
-                            "replica-schedule-limit",
+                            "replica-schedule-limit", Schedule::replicaScheduleLimit,
                             "64",
                             "PD repairs no replicas and drains no stores",
                             Work.REPAIR),
                     Switch.limit(
-                            "leader-schedule-limit",
+                            "leader-schedule-limit", Schedule::leaderScheduleLimit,
                             "4",
                             "PD neither balances nor evicts leaders",
                             Work.LEADER_BALANCE),
                     Switch.limit(
-                            "region-schedule-limit",
+                            "region-schedule-limit", Schedule::regionScheduleLimit,
                             "2048",
                             "PD does not balance regions",
                             Work.REGION_BALANCE),
                     Switch.limit(
-                            "hot-region-schedule-limit", "4", "PD does not balance hot regions"),
-                    Switch.limit("merge-schedule-limit", "8", "PD merges no regions"),
-                    Switch.limit("max-merge-region-size", "54", "PD merges no regions"),
+                            "hot-region-schedule-limit", Schedule::hotRegionScheduleLimit, "4", "PD does not balance hot regions"),
+                    Switch.limit("merge-schedule-limit", Schedule::mergeScheduleLimit, "8", "PD merges no regions"),
+                    Switch.limit("max-merge-region-size", Schedule::maxMergeRegionSize, "54", "PD merges no regions"),
                     Switch.limit(
-                            "max-merge-region-keys", "540000", "PD merges no regions with data"),
+                            "max-merge-region-keys", Schedule::maxMergeRegionKeys, "540000", "PD merges no regions with data"),
                     Switch.flag(
-                            "enable-location-replacement",
+                            "enable-location-replacement", Schedule::enableLocationReplacement,
                             "the replica checker moves no peer to improve its isolation"),
-                    Switch.flag("enable-tikv-split-region", "TiKV cannot split regions that grow"),
+                    Switch.flag("enable-tikv-split-region", Schedule::enableTikvSplitRegion, "TiKV cannot split regions that grow"),
                     Switch.delay(
-                            "max-store-down-time",
+                            "max-store-down-time", Schedule::maxStoreDownTime,
                             Duration.ofDays(1),
                             "30m",
                             "peers on a dead store are not replaced before then"),
                     Switch.delay(
-                            "patrol-region-interval",
+                            "patrol-region-interval", Schedule::patrolRegionInterval,
                             Duration.ofMinutes(1),
                             "10ms",
                             "the checkers hardly visit any regions"),
                     Switch.delay(
-                            "split-merge-interval",
+                            "split-merge-interval", Schedule::splitMergeInterval,
                             Duration.ofDays(7),
                             "1h",
                             "PD merges nothing for that long after a split or a leader change"));
@@ -127,12 +127,12 @@ public record SchedulingBlock(
     private static final List<Switch> REPLICA_SWITCHES =
             List.of(
                     Switch.flag(
-                            "enable-remove-down-replica", "peers on down stores are not replaced"),
+                            "enable-remove-down-replica", Schedule::enableRemoveDownReplica, "peers on down stores are not replaced"),
                     Switch.flag(
-                            "enable-replace-offline-replica",
+                            "enable-replace-offline-replica", Schedule::enableReplaceOfflineReplica,
                             "stores that are being removed do not drain"),
-                    Switch.flag("enable-make-up-replica", "missing replicas are not added"),
-                    Switch.flag("enable-remove-extra-replica", "surplus replicas are not removed"));
+                    Switch.flag("enable-make-up-replica", Schedule::enableMakeUpReplica, "missing replicas are not added"),
+                    Switch.flag("enable-remove-extra-replica", Schedule::enableRemoveExtraReplica, "surplus replicas are not removed"));
 
     private static final List<String> BALANCERS =
             List.of(
@@ -143,11 +143,11 @@ public record SchedulingBlock(
     /**
      * Returns the temporary values, followed by the stored settings that stop something.
      *
-     * @param schedule the response of {@code config/schedule}
+     * @param schedule the stored settings
      * @param placementRules whether placement rules are enabled
      */
     public static List<SchedulingBlock> inSettings(
-            Object schedule, TemporarySettings temporary, boolean placementRules) {
+            Schedule schedule, TemporarySettings temporary, boolean placementRules) {
         List<Switch> switches = new ArrayList<>(SWITCHES);
         if (!placementRules) {
             switches.addAll(REPLICA_SWITCHES);
@@ -170,7 +170,7 @@ public record SchedulingBlock(
                             List.of(entry.key())));
         }
         for (Switch setting : switches) {
-            String value = Json.text(schedule, setting.name);
+            String value = setting.stored.apply(schedule).toString();
             if (setting.off.test(value)) {
                 boolean overridden = temporary.find(setting.name).isPresent();
                 blocks.add(
@@ -188,7 +188,7 @@ public record SchedulingBlock(
     }
 
     /** Returns a block for each default balance scheduler that is not in the given list. */
-    public static List<SchedulingBlock> missingSchedulers(List<?> running) {
+    public static List<SchedulingBlock> missingSchedulers(List<String> running) {
         return BALANCERS.stream()
                 .filter(name -> !running.contains(name))
                 .map(name ->

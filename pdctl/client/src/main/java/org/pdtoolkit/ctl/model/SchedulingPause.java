@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RuleApi.RegionLabel;
+import org.pdtoolkit.api.RuleApi.RegionLabelRule;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.net.URLEncoder;
@@ -57,37 +59,21 @@ public record SchedulingPause(
 
     /** Reads all pauses from either program. */
     public static List<SchedulingPause> read(PdClient client) {
-        List<SchedulingPause> pauses = new ArrayList<>();
-        String paused = "schedulers?status=paused&timestamp=true";
-        for (Object item : Fields.items(find(client, "the paused schedulers", paused))) {
-            // An older pd-server lists only the names.
-            String name = item instanceof String text ? text : Json.text(item, "name");
-            String path = API + "schedulers/" + segment(name);
-            Request resume = new Request("resume " + name, "POST", path, NO_DELAY);
-            pauses.add(
-                    new SchedulingPause(Kind.SCHEDULER, name, false, resumeAt(item), resume, ""));
-        }
-        for (String checker : CHECKERS) {
-            String name = checker + "-checker";
-            String path = "checker/" + checker;
-            Object state = find(client, "the state of " + name, path + "?timestamp=true");
-            if (Fields.flagOrFalse(state, "paused")) {
-                Request resume = new Request("resume " + name, "POST", API + path, NO_DELAY);
-                pauses.add(
-                        new SchedulingPause(
-                                Kind.CHECKER, name, false, resumeAt(state), resume, ""));
-            }
-        }
-        for (Object rule :
-                Fields.items(find(client, "the label rules", "config/region-label/rules"))) {
-            Fields.listOrEmpty(rule, "labels").stream()
-                    .filter(SchedulingPause::denies)
-                    .findFirst()
-                    .map(label -> ofLabel(rule, label))
-                    .ifPresent(pauses::add);
-        }
-        return pauses;
-    }
+List<SchedulingPause> pauses = new ArrayList<>();
+for (SchedulingApi.PausedScheduler one : client.find("get the paused schedulers", SchedulingApi.PAUSES).orElse(List.of())) {
+Request resume = new Request("resume " + one.name(), SchedulingApi.PAUSE_SCHEDULER.at(one.name()), NO_DELAY);
+pauses.add(new SchedulingPause(Kind.SCHEDULER, one.name(), false, one.resumeAt(), resume, ""));
+}
+for (String checker : CHECKERS) {
+String name = checker + "-checker";
+Request resume = new Request("resume " + name, SchedulingApi.PAUSE_CHECKER.at(checker), NO_DELAY);
+client.find("get the state of " + name, SchedulingApi.CHECKER.at(checker).query("timestamp=true")).filter(SchedulingApi.CheckerState::paused).ifPresent(state -> pauses.add(new SchedulingPause(Kind.CHECKER, name, false, state.resumeAt(), resume, "")));
+}
+for (RegionLabelRule rule : client.find("get the label rules", RuleApi.LABEL_RULES).orElse(List.of())) {
+rule.labels().stream().filter(SchedulingPause::denies).findFirst().ifPresent(label -> pauses.add(ofLabel(rule, label)));
+}
+return pauses;
+}
 
     /** Returns, for example, {@code the merge checker is paused until TIME}. */
     public String describe() {
@@ -108,24 +94,18 @@ public record SchedulingPause(
                 : subject + " until " + Times.utc(expires);
     }
 
-    private static boolean denies(Object label) {
-        return Json.text(label, "key").equals("schedule")
-                && Json.text(label, "value").equalsIgnoreCase("deny");
+    private static boolean denies(RegionLabel label) {
+        return label.key().equals("schedule")
+                && label.value().equalsIgnoreCase("deny");
     }
 
-    private static SchedulingPause ofLabel(Object rule, Object label) {
-        String id = Json.text(rule, "id");
+    private static SchedulingPause ofLabel(RegionLabelRule rule, RegionLabel label) {
+        String id = rule.id();
         String what = "remove schedule=deny from the label rule " + id;
-        String path = API + "config/region-label/rule";
-        List<?> others =
-                Fields.listOrEmpty(rule, "labels").stream().filter(one -> !denies(one)).toList();
-        Map<Object, Object> rest = new LinkedHashMap<>((Map<?, ?>) rule);
-        rest.put("labels", others);
-        Request resume =
-                others.isEmpty()
-                        ? new Request(what, "DELETE", path + "/" + segment(id), null)
-                        : new Request(what, "POST", path, Json.compact(rest));
-        boolean permanent = Json.text(label, "ttl").isEmpty();
+        List<RegionLabel> others = rule.labels().stream().filter(one -> !denies(one)).toList();
+RegionLabelRule rest = new RegionLabelRule(id, rule.index(), others, rule.ruleType(), rule.data());
+Request resume = others.isEmpty() ? new Request(what, RuleApi.DELETE_LABEL_RULE.at(id)) : new Request(what, RuleApi.SET_LABEL_RULE, Json.compact(rest));
+        boolean permanent = label.ttl().isEmpty();
         return new SchedulingPause(
                 Kind.LABEL,
                 id,
@@ -135,50 +115,42 @@ public record SchedulingPause(
                 purpose(rule, permanent));
     }
 
-    private static String purpose(Object rule, boolean permanent) {
+    private static String purpose(RegionLabelRule rule, boolean permanent) {
         List<KeySpan> spans = new ArrayList<>();
-        for (Object range : Fields.listOrEmpty(rule, "data")) {
-            spans.add(new KeySpan(key(range, "start_key"), key(range, "end_key")));
+        for (RuleApi.Range range : rule.data()) {
+            spans.add(new KeySpan(key(range.startKey()), key(range.endKey())));
         }
         LabelRule.Label deny =
                 new LabelRule.Label(
                         "schedule", "deny", "", "", permanent ? LabelRule.Label.NEVER : 0);
-        return LabelPurpose.of(new LabelRule(Json.text(rule, "id"), 0, List.of(deny), spans));
+        return LabelPurpose.of(new LabelRule(rule.id(), 0, List.of(deny), spans));
     }
 
     /** Returns an empty key for text that is not hex, as in a redacted bundle. */
-    private static Bytes key(Object range, String name) {
+    private static Bytes key(String hex) {
         try {
-            return Bytes.wrap(HexFormat.of().parseHex(Json.text(range, name)));
+            return Bytes.wrap(HexFormat.of().parseHex(hex));
         } catch (IllegalArgumentException notHex) {
             return Bytes.EMPTY;
         }
     }
 
     /** Returns {@code null} unless the start is in UTC, because zone names are ambiguous. */
-    private static Instant expiry(Object label) {
+    private static Instant expiry(RegionLabel label) {
         DateTimeFormatter unixDate =
                 DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss 'UTC' yyyy", Locale.ENGLISH);
         try {
-            return LocalDateTime.parse(Json.text(label, "start_at"), unixDate)
+            return LocalDateTime.parse(label.startAt(), unixDate)
                     .toInstant(ZoneOffset.UTC)
-                    .plusMillis(GoDuration.parseMillis(Json.text(label, "ttl")));
+                    .plusMillis(GoDuration.parseMillis(label.ttl()));
         } catch (DateTimeParseException | IllegalArgumentException e) {
             return null;
         }
     }
 
-    private static Instant resumeAt(Object pause) {
-        String text = Json.text(pause, "resume_at");
-        return text.isEmpty() ? null : OffsetDateTime.parse(text).toInstant();
-    }
 
-    /** Returns {@code null} if the server lacks the object, or no store has joined yet. */
-    private static Object find(PdClient client, String what, String path) {
-        return client.find("get " + what, API + path);
-    }
 
-    private static String segment(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
+
+
+
 }

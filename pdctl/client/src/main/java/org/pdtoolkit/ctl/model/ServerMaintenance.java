@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.OutageApi.StoreInMaintenance;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,19 +20,15 @@ import org.pdtoolkit.ctl.client.PdClient;
 
 /** Store maintenance through pd-node's endpoint. */
 record ServerMaintenance(PdClient client) implements StoreMaintenance {
-    static final String PATH = "/pd/api/v1/stores/maintenance";
+
 
     @Override
     public boolean isNative() {
         return true;
     }
 
-    private Map<Long, Object> items() {
-        Object list = client.json("get the stores in maintenance", PATH);
-        Map<Long, Object> items = new LinkedHashMap<>();
-        Fields.list(list, "stores")
-                .forEach(item -> items.put(Fields.unsigned(item, "store_id"), item));
-        return items;
+    private Map<Long, StoreInMaintenance> items() {
+        Map<Long, StoreInMaintenance> items = new LinkedHashMap<>(); client.get("get the stores in maintenance", OutageApi.MAINTENANCE).stores().forEach(item -> items.put(item.storeId(), item)); return items;
     }
 
     @Override
@@ -41,14 +38,14 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
         return entries;
     }
 
-    private static Entry entry(long id, Object item) {
+    private static Entry entry(long id, StoreInMaintenance item) {
         return new Entry(
                 id,
-                Instant.ofEpochSecond(Fields.unsignedOrZero(item, "since")),
-                Optional.of(Instant.ofEpochSecond(Fields.unsignedOrZero(item, "expires"))),
-                Json.text(item, "who"),
-                Fields.unsignedOrZero(item, "start_timestamp_at_begin"),
-                Fields.flagOrFalse(item, "holds_async"));
+                Instant.ofEpochSecond(item.since()),
+                Optional.of(Instant.ofEpochSecond(item.expires())),
+                item.who(),
+                item.startTimestampAtBegin(),
+                item.holdsAsync());
     }
 
     @Override
@@ -58,28 +55,21 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
             String who,
             boolean allowTiflashOutage,
             boolean allowAsync) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("store_ids", stores.stream().map(StoreStatus::json).toList());
-        body.put("duration", Math.max(1, duration.toSeconds()) + "s");
-        body.put("who", who);
-        body.put("allow_tiflash_outage", allowTiflashOutage);
-        body.put("allow_async", allowAsync);
-        Object response =
-                Json.parse(client.post("begin the maintenance", PATH, Json.compact(body)).body());
-        return Fields.listOrEmpty(response, "warnings").stream().map(String::valueOf).toList();
-    }
+        OutageApi.MaintenanceRequest body = new OutageApi.MaintenanceRequest(stores, Math.max(1, duration.toSeconds()) + "s", who, false, allowTiflashOutage, allowAsync);
+Route<OutageApi.MaintenanceBegun> route = OutageApi.BEGIN_MAINTENANCE;
+return Json.read(route, client.call("begin the maintenance", route, body).body()).warnings(); }
 
-    @Override
-    public void end(List<Long> stores, Set<String> owners) {
-        StringJoiner query = new StringJoiner("&", PATH + "?", "");
+@Override
+public void end(List<Long> stores, Set<String> owners) {
+        StringJoiner query = new StringJoiner("&");
         stores.forEach(id -> query.add("store_id=" + Long.toUnsignedString(id)));
         owners.forEach(who -> query.add("who=" + URLEncoder.encode(who, StandardCharsets.UTF_8)));
-        client.delete("end the maintenance", query.toString());
+        client.call("end the maintenance", OutageApi.END_MAINTENANCE.query(query.toString()));
     }
 
     @Override
     public String whyLeadersRemain(List<Long> stores) {
-        Map<Long, Object> items = items();
+        Map<Long, StoreInMaintenance> items = items();
         long leaders = 0;
         boolean moved = true;
         for (long id : stores) {
@@ -91,8 +81,8 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
                                 + " has expired, or another user has ended it",
                         "check 'pdctl audit' before you begin it again");
             }
-            leaders += Fields.unsigned(items.get(id), "leader_count");
-            moved &= Fields.flagOrFalse(items.get(id), "leaders_moved");
+            leaders += items.get(id).leaderCount();
+            moved &= items.get(id).leadersMoved();
         }
         if (leaders > 0) {
             return "leaders left to move: " + leaders;
@@ -102,15 +92,15 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
 
     @Override
     public String whyBehind(StoreStatus store) {
-        Object item = items().get(store.id());
+        StoreInMaintenance item = items().get(store.id());
         if (item == null) {
             return LaggingPeers.describe(client, store);
         }
-        long lagging = Fields.unsignedOrZero(item, "lagging_regions");
-        long unconfirmed = Fields.unsignedOrZero(item, "unconfirmed_regions");
+        long lagging = item.laggingRegions();
+        long unconfirmed = item.unconfirmedRegions();
         if (lagging > 0 || unconfirmed > 0) {
             return LaggingPeers.describe(store, lagging, unconfirmed);
         }
-        return Fields.flagOrFalse(item, "caught_up") ? "" : store.name() + " has not caught up";
+        return item.caughtUp() ? "" : store.name() + " has not caught up";
     }
 }

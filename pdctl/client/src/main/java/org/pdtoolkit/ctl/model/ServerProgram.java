@@ -24,7 +24,7 @@ public enum ServerProgram {
         try {
             // The announced version is only a setting. This route reads no key, so no alarm fails
             // it.
-            client.getLocal("identify the server", MemberIdentity.PATH);
+            client.callLocal("identify the server", RaftApi.IDENTITY);
         } catch (CtlException e) {
             if (e.is(Reason.MISSING_ROUTE)) {
                 return PD_SERVER;

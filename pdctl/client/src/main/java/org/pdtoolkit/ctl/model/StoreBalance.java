@@ -39,7 +39,7 @@ public final class StoreBalance {
     private static final double NEARLY_EMPTY = 0.25;
 
     private final List<Load> stores = new ArrayList<>();
-    private final Object schedule;
+    private final ConfigApi.Schedule schedule;
     private final double regionMib;
     private final Set<String> constraintKeys =
             new TreeSet<>(Set.of("engine", "specialuse", "exclusive"));
@@ -62,9 +62,9 @@ public final class StoreBalance {
                     store.id(),
                     labels,
                     store.regionCount(),
-                    store.figure("region_size", 0),
-                    store.figure("region_score", 0),
-                    Math.max(1e-6, store.figure("region_weight", 1)),
+                    store.status().regionSize(),
+                    store.status().regionScore(),
+                    Math.max(1e-6, store.status().regionWeight()),
                     store);
         }
 
@@ -72,9 +72,7 @@ public final class StoreBalance {
             return labels.getOrDefault(key, "");
         }
 
-        double number(String field) {
-            return status.figure(field, 0);
-        }
+        StoreApi.StoreStatistics figures() { return status.status(); }
 
         /** Returns the score of one MiB at weight 1, or NaN if the store does not show it. */
         double slope() {
@@ -104,7 +102,7 @@ public final class StoreBalance {
     }
 
     /** Takes the stores and the response of {@code config/schedule}. */
-    public StoreBalance(StoreLiveness liveness, Object schedule) {
+    public StoreBalance(StoreLiveness liveness, ConfigApi.Schedule schedule) {
         this.schedule = schedule;
         liveness.stores().values().stream()
                 .filter(StoreStatus::stays)
@@ -118,14 +116,13 @@ public final class StoreBalance {
      * #shares}.
      */
     public StoreBalance readRules(PdClient client) {
-        Object replication = client.json("get the replication settings", API + "config/replicate");
-        if (!ClusterConfig.placementRulesEnabled(replication)) {
-            addLocationLabels(List.of(Json.text(replication, "location-labels").split(",", -1)));
-        } else if (client.json("get the rules", API + "config/rules") instanceof List<?> rules) {
-            for (Object rule : rules) {
-                addLocationLabels(Fields.listOrEmpty(rule, "location_labels"));
-                Fields.listOrEmpty(rule, "label_constraints")
-                        .forEach(one -> constraintKeys.add(lower(Json.text(one, "key"))));
+        ConfigApi.Replication replication = client.get("get the replication settings", ConfigApi.REPLICATION);
+        if (!replication.enablePlacementRules()) {
+            addLocationLabels(replication.locationKeys());
+        } else { for (RuleApi.PlacementRule rule : client.get("get the rules", RuleApi.RULES)) {
+                addLocationLabels(rule.locationLabels());
+                rule.labelConstraints()
+                        .forEach(one -> constraintKeys.add(lower(one.key())));
             }
         }
         stores.forEach(store ->
@@ -135,8 +132,8 @@ public final class StoreBalance {
         return this;
     }
 
-    private void addLocationLabels(List<?> keys) {
-        List<String> labels = keys.stream().map(key -> lower(key.toString())).toList();
+    private void addLocationLabels(List<String> keys) {
+        List<String> labels = keys.stream().map(StoreBalance::lower).toList();
         if (!locationLabels.contains(labels)) {
             locationLabels.add(labels);
         }
@@ -156,15 +153,15 @@ public final class StoreBalance {
 
     /** Returns whether the stores that may lead are within the tolerance. */
     public boolean leadersEven() {
-        boolean bySize = Json.text(schedule, "leader-schedule-policy").equals("size");
+        boolean bySize = schedule.leaderSchedulePolicy().equals("size");
         double tolerance = bySize ? toleratedMib(0) : LEADERS_TOLERATED;
         double highest = Double.NEGATIVE_INFINITY;
         double lowest = Double.POSITIVE_INFINITY;
         for (Load store : stores) {
             if (!store.status.info().tiflash() && !store.status.refusesLeaders()) {
-                double margin = tolerance / Math.max(1e-6, store.number("leader_weight"));
-                highest = Math.max(highest, store.number("leader_score") - margin);
-                lowest = Math.min(lowest, store.number("leader_score") + margin);
+                double margin = tolerance / Math.max(1e-6, store.figures().leaderWeight());
+                highest = Math.max(highest, store.figures().leaderScore() - margin);
+                lowest = Math.min(lowest, store.figures().leaderScore() + margin);
             }
         }
         return highest <= lowest;
@@ -173,8 +170,8 @@ public final class StoreBalance {
     /** Returns the sum of the leader scores' distances from their mean, which balancing lowers. */
     public double leaderSpread() {
         double mean =
-                sum(stores, store -> store.number("leader_score")) / Math.max(1, stores.size());
-        return sum(stores, store -> Math.abs(store.number("leader_score") - mean));
+                sum(stores, store -> store.figures().leaderScore()) / Math.max(1, stores.size());
+        return sum(stores, store -> Math.abs(store.figures().leaderScore() - mean));
     }
 
     /** Like {@link #leaderSpread}, for the region sizes at weight 1. */
@@ -188,8 +185,8 @@ public final class StoreBalance {
         return stores.stream()
                 .anyMatch(store ->
                         store.status.isBusy()
-                                || store.number("pending_peer_count")
-                                        > Fields.decimalOr(schedule, "max-pending-peer-count", 64));
+                                || store.figures().pendingPeerCount()
+                                        > schedule.maxPendingPeerCount());
     }
 
     /**
@@ -198,7 +195,7 @@ public final class StoreBalance {
      * @param unmovable how many regions of any store may be unable to move
      */
     public boolean unfinished(long unmovable) {
-        double tolerance = 2 * toleratedMib(Fields.decimalOr(schedule, "tolerant-size-ratio", 0));
+        double tolerance = 2 * toleratedMib(schedule.tolerantSizeRatio());
         return pairs().anyMatch(pair ->
                 pair.sizesDiffer(tolerance)
                         && pair.scoresDiffer(tolerance)
@@ -208,10 +205,10 @@ public final class StoreBalance {
 
     /** Returns how many regions the balancer leaves alone because they are empty. */
     public static long emptyRegions(PdClient client) {
-        Object stats = client.json("count the empty regions", API + "stats/region");
-        return Fields.unsigned(stats, "count") < NEW_CLUSTER_REGIONS
+        RegionApi.RangeStatistics stats = client.get("count the empty regions", RegionApi.STATS);
+        return stats.count() < NEW_CLUSTER_REGIONS
                 ? 0
-                : Fields.unsigned(stats, "empty_count");
+                : stats.emptyCount();
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -63,14 +64,14 @@ public record StoreLiveness(
      * @throws CtlException if the request fails, also before the cluster is bootstrapped
      */
     public static StoreLiveness read(PdClient client) {
-        return of(client, client.json("get the stores", StoreStatus.PATH));
+        return of(client, client.get("get the stores", StoreStatus.ALL));
     }
 
     /**
      * Evaluates a store list that the caller has read. Sends a request only if the age of the PD
      * leader matters.
      */
-    public static StoreLiveness of(PdClient client, Object storeList) {
+    public static StoreLiveness of(PdClient client, StoreApi.Stores storeList) {
         Map<Long, StoreStatus> stores = StoreStatus.byId(storeList);
         // Prefer the newest heartbeat of a live store as the current time, because the local clock
         // may differ from the leader's.
@@ -185,7 +186,7 @@ public record StoreLiveness(
     private static State state(StoreStatus store, long silenceMillis) {
         boolean recent = silenceMillis <= SILENT_MILLIS;
         return switch (store.state()) {
-            case "" -> throw Fields.missing(StoreStatus.STATE);
+            
             case "Tombstone" -> State.TOMBSTONE;
             case "Up" -> store.hasStatistics() || recent ? State.LIVE : State.UNKNOWN;
             case "Offline" ->
@@ -197,13 +198,10 @@ public record StoreLiveness(
     /** Returns the time since the last election, or a negative duration if PD does not tell. */
     static Duration leaderAge(PdClient client, long now) {
         try {
-            if (client.json("get the elections", Members.PATH + "/elections")
-                            instanceof List<?> elections
-                    && !elections.isEmpty()) {
-                Instant elected = Instant.parse(Json.text(elections.get(0), "time"));
+            List<RaftApi.Election> elections = client.get("get the elections", RaftApi.ELECTIONS); if (!elections.isEmpty()) { Instant elected = elections.getFirst().time();
                 return Duration.ofMillis(Math.max(0, now - elected.toEpochMilli()));
             }
-        } catch (CtlException | DateTimeParseException e) {
+        } catch (CtlException e) {
             Cancellation.check();
         }
         return Duration.ofMillis(-1);

@@ -88,7 +88,7 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
     static StoreMaintenance of(PdClient client) {
         StoreMaintenance server = new ServerMaintenance(client);
         try {
-            client.get("get the stores in maintenance", ServerMaintenance.PATH);
+            client.call("get the stores in maintenance", OutageApi.MAINTENANCE);
             return server;
         } catch (CtlException e) {
             if (e.is(Reason.MISSING_ROUTE)) {

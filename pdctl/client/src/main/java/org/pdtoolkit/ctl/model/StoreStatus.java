@@ -21,43 +21,36 @@ import org.pdtoolkit.schedule.store.StoreKind;
 
 /**
  * One item of PD's store list.
- *
- * @param item the JSON, with the fields {@code store} and {@code status}
  */
-public record StoreStatus(Object item) {
+public record StoreStatus(StoreApi.Store item) {
     /** The store list, including tombstones, on which regions may still have peers. */
-    public static final String PATH = "/pd/api/v1/stores?state=0&state=1&state=2";
+    public static final Route<StoreApi.Stores> ALL = StoreApi.STORES.query("state=0&state=1&state=2");
 
     /** The labels that only the store itself sets. */
     public static final Set<String> RESERVED_LABELS = StoreKind.LABELS;
 
-    static final String STATE = "state_name";
+
 
     /** Reads all stores, including tombstones, by id. */
     public static SortedMap<Long, StoreStatus> readAll(PdClient client) {
-        return byId(client.json("get the stores", PATH));
+        return byId(client.get("get the stores", ALL));
     }
 
     /** Reads one store. */
     public static StoreStatus read(PdClient client, String id) {
-        return new StoreStatus(client.json("get store " + id, "/pd/api/v1/store/" + id));
+        return new StoreStatus(client.get("get store " + id, StoreApi.STORE.at(id)));
     }
 
     /** Reads the stores that are not tombstones, in PD's order. */
     public static List<StoreStatus> readListed(PdClient client) {
-        return list(client.json("get the stores", "/pd/api/v1/stores"));
+        return client.get("get the stores", StoreApi.STORES).stores().stream().map(StoreStatus::new).toList();
     }
 
-    /** Returns the stores of a response, which is a store list or a single store. */
-    public static List<StoreStatus> list(Object response) {
-        return Json.field(response, "store") == null
-                ? Fields.list(response, "stores").stream().map(StoreStatus::new).toList()
-                : List.of(new StoreStatus(response));
-    }
 
-    static SortedMap<Long, StoreStatus> byId(Object response) {
+
+    static SortedMap<Long, StoreStatus> byId(StoreApi.Stores response) {
         SortedMap<Long, StoreStatus> stores = new TreeMap<>(Long::compareUnsigned);
-        list(response).forEach(store -> stores.put(store.id(), store));
+        response.stores().forEach(one -> stores.put(one.store().id(), new StoreStatus(one)));
         return stores;
     }
 
@@ -85,11 +78,11 @@ public record StoreStatus(Object item) {
     }
 
     public long id() {
-        return Fields.unsigned(meta(), "id");
+        return meta().id();
     }
 
     public String idText() {
-        return Json.text(meta(), "id");
+        return Long.toUnsignedString(id());
     }
 
     /** Returns {@code store} and the id, for messages. */
@@ -98,11 +91,11 @@ public record StoreStatus(Object item) {
     }
 
     public String address() {
-        return Json.text(meta(), "address");
+        return meta().address();
     }
 
     public String statusAddress() {
-        return Json.text(meta(), "status_address");
+        return meta().statusAddress();
     }
 
     public boolean isTombstone() {
@@ -126,7 +119,7 @@ public record StoreStatus(Object item) {
 
     /** Returns the Unix time of the store's last start, by the store's clock. */
     public long startTime() {
-        return Fields.unsignedOrZero(meta(), "start_timestamp");
+        return meta().startTimestamp();
     }
 
     /** Returns the time of the last heartbeat, by the PD leader's clock. */
@@ -136,65 +129,58 @@ public record StoreStatus(Object item) {
 
     /** Returns the time of the last heartbeat in nanoseconds, by the PD leader's clock. */
     long lastHeartbeat() {
-        return Fields.unsignedOrZero(meta(), "last_heartbeat");
+        return Math.max(0, meta().lastHeartbeat());
     }
 
     public long leaderCount() {
-        return Fields.unsigned(status(), "leader_count");
+        return status().leaderCount();
     }
 
     /**
      * Returns whether TiKV reports itself busy, as it does after a start until it has caught up.
      */
     boolean isBusy() {
-        return Fields.flagOrFalse(status(), "is_busy");
+        return status().isBusy();
     }
 
     public long regionCount() {
-        return Fields.unsigned(status(), "region_count");
+        return status().regionCount();
     }
 
-    /** Returns a figure such as {@code region_score} or {@code leader_weight}. */
-    public double figure(String name, double absent) {
-        return Fields.decimalOr(status(), name, absent);
-    }
 
-    /** Returns {@code capacity}, {@code available} or {@code used_size}, as PD formats it. */
-    public String size(String name) {
-        return Fields.textOrEmpty(status(), name);
-    }
 
-    /** Returns a {@link #size} in bytes, with about four significant digits. */
-    public long bytes(String name) {
-        String size = Fields.text(status(), name);
-        if (size.isEmpty() || !Character.isDigit(size.charAt(0))) {
-            throw Fields.mistyped(name, size, "a size");
-        }
-        return (long) Sizes.bytes(size);
-    }
+
+
+    /** Returns a size of the disk in bytes, with about four significant digits. */
+public static long bytes(String size) {
+if (size.isEmpty() || !Character.isDigit(size.charAt(0))) {
+throw Json.invalid(new InvalidJsonException("expected a size, got '" + size + "'"));
+}
+return (long) Sizes.bytes(size);
+}
 
     /** Returns the used share of the disk, or NaN if the store has not reported its capacity. */
     public double usedShare() {
-        return bytes("capacity") == 0
+        return bytes(status().capacity()) == 0
                 ? Double.NaN
-                : 1 - (double) bytes("available") / bytes("capacity");
+                : 1 - (double) bytes(status().available()) / bytes(status().capacity());
     }
 
     /** Returns whether this PD leader has received a heartbeat; statistics are not stored. */
     public boolean hasStatistics() {
-        return !Fields.text(status(), "capacity").equals("0B");
+        return !status().capacity().equals("0B");
     }
 
     /** Returns whether a scheduler keeps leaders off the store. */
     boolean refusesLeaders() {
-        return Fields.flagOrFalse(status(), "pause_leader_transfer_in");
+        return status().pauseLeaderTransferIn();
     }
 
     /** Returns the store's address, labels and state in the scheduler's type. */
     public StoreInfo info() {
         Map<String, String> labels = new LinkedHashMap<>();
-        for (Object label : Fields.listOrEmpty(meta(), "labels")) {
-            labels.put(Fields.textOrEmpty(label, "key"), Fields.textOrEmpty(label, "value"));
+        for (StoreApi.Label label : meta().labels()) {
+            labels.put(label.key(), label.value());
         }
         NodeState state =
                 stays() ? NodeState.SERVING : isOffline() ? NodeState.REMOVING : NodeState.REMOVED;
@@ -203,17 +189,17 @@ public record StoreStatus(Object item) {
 
     /** Returns whether the store's Raft loop hangs, or may hang if the server does not say. */
     boolean isStalled() {
-        return Json.field(status(), "is_stalled") == null
-                ? StoreAssessment.mayBeSubstitute(isBusy(), (long) figure("slow_score", 0))
-                : Fields.flag(status(), "is_stalled");
+        return status().isStalled() == null
+                ? StoreAssessment.mayBeSubstitute(isBusy(), status().slowScore())
+                : status().isStalled();
     }
 
     /** Adds what the store has reported about itself to an assessment. */
     StoreAssessment.Builder facts(Settings settings) {
         return StoreAssessment.builder(info(), settings)
-                .space(bytes("capacity"), bytes("available"), (int) regionCount())
+                .space(bytes(status().capacity()), bytes(status().available()), (int) regionCount())
                 .busy(isBusy(), lastHeartbeatMillis() - startTime() * 1_000)
-                .slowScore((long) figure("slow_score", 0))
+                .slowScore(status().slowScore())
                 .state(StoreAssessment.State.STALLED, isStalled())
                 .state(StoreAssessment.State.EVICTED, refusesLeaders());
     }
@@ -231,22 +217,18 @@ public record StoreStatus(Object item) {
     }
 
     public String state() {
-        return Fields.textOrEmpty(meta(), STATE);
+        return meta().stateName();
     }
 
-    /** Returns this store, and throws if the response lacks its state. */
-    public StoreStatus requireState() {
-        Fields.text(meta(), STATE);
-        return this;
-    }
 
-    /** Returns the JSON of the stored record, for output that repeats its fields. */
-    public Object meta() {
-        return Fields.object(item, "store");
-    }
 
-    /** Returns the JSON of the statistics. */
-    public Object status() {
-        return Json.field(item, "status");
-    }
+    /** Returns the stored record. */
+public StoreApi.StoreMeta meta() {
+return item.store();
+}
+
+    /** Returns the statistics. */
+public StoreApi.StoreStatistics status() {
+return item.status();
+}
 }

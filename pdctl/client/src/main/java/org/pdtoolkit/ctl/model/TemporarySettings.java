@@ -27,7 +27,7 @@ import org.pdtoolkit.ctl.text.Times;
  */
 public record TemporarySettings(List<Entry> entries, CtlException failure) {
     private static final String WHAT = "get the temporary settings";
-    private static final String PATH = "/pd/api/v1/config/temporary";
+
     private static final String SECTION = "schedule.";
     private static final String PD_SERVER_PREFIX = "/config/ttl/";
 
@@ -71,40 +71,20 @@ public record TemporarySettings(List<Entry> entries, CtlException failure) {
                 .findFirst();
     }
 
-    /**
-     * Returns the response of {@code config/schedule} with the values that are in effect. A
-     * temporary value is a string, also if it is a number.
-     */
-    public Map<String, Object> applyTo(Object schedule) {
-        Map<String, Object> effective = new LinkedHashMap<>();
-        if (schedule instanceof Map<?, ?> stored) {
-            stored.forEach((key, value) -> effective.put(key.toString(), value));
-        }
-        entries.forEach(entry -> effective.put(entry.key(), entry.value()));
-        return effective;
-    }
+    /** Returns the values by their names without the section. A value is always a string. */
+public Map<String, Object> values() {
+Map<String, Object> values = new LinkedHashMap<>();
+entries.forEach(entry -> values.put(entry.key(), entry.value()));
+return values;
+}
 
     private static String withoutSection(String name) {
         return name.startsWith(SECTION) ? name.substring(SECTION.length()) : name;
     }
 
     private static List<Entry> fetch(PdClient client) {
-        String body;
-        try {
-            body = client.get(WHAT, PATH).body();
-        } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE)) {
-                throw e;
-            }
-            return fromLeases(client);
-        }
-        List<Entry> entries = new ArrayList<>();
-        for (Object item : Json.items(Json.parse(body))) {
-            Instant expires = Instant.ofEpochMilli(JsonNumbers.unsigned(item, "expires_ms"));
-            entries.add(new Entry(Json.text(item, "name"), Json.text(item, "value"), expires));
-        }
-        return entries;
-    }
+return client.getIfServed(WHAT, ConfigApi.TEMPORARY).map(all -> all.stream().map(one -> new Entry(one.name(), one.value(), Instant.ofEpochMilli(one.expiresMs()))).toList()).orElseGet(() -> fromLeases(client));
+}
 
     /** Reads pd-server's values. Each is an etcd key with a lease. */
     private static List<Entry> fromLeases(PdClient client) {

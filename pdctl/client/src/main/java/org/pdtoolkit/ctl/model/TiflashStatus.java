@@ -21,7 +21,7 @@ import org.pdtoolkit.ctl.client.TransportFailure;
  */
 record TiflashStatus(boolean known, String problem) {
     private static final Request GET =
-            new Request("get the status", "GET", "/tiflash/store-status", null);
+            new Request("get the status", StoreApi.TIFLASH_STATUS);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int BODY_BYTES_MAX = 32;
 

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.StoreApi.UnregisteredStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.pdtoolkit.ctl.text.Words;
 public record UnregisteredStores(
         boolean tracked, List<Long> ids, List<Long> connected, Map<Long, String> sources) {
     /** The store list, with the field for these stores even if there are none. */
-    public static final String PATH = "/pd/api/v1/stores?unregistered";
+    public static final Route<StoreApi.Stores> ROUTE = StoreApi.STORES.query("unregistered");
 
     /** The remedy, as a sentence without its final period. */
     public static final String RESTART =
@@ -34,7 +35,7 @@ public record UnregisteredStores(
                     + " removed on purpose. Restart TiFlash write nodes first: TiFlash"
                     + " deletes the data in S3 of a store that PD does not list";
 
-    private static final String FIELD = "unregistered_stores";
+
 
     /** Matches the ways in which PD's endpoints and pdctl say that they do not know a store. */
     private static final Pattern UNKNOWN_STORE =
@@ -45,21 +46,13 @@ public record UnregisteredStores(
     }
 
     /** Evaluates a response of the store list. */
-    public static UnregisteredStores of(Object storeList) {
-        List<?> all = Fields.listOrEmpty(storeList, FIELD);
-        Map<Long, String> sources = new HashMap<>();
-        all.forEach(store ->
-                sources.put(Fields.unsigned(store, "id"), Json.text(store, "source_address")));
-        sources.values().removeIf(String::isEmpty);
-        return new UnregisteredStores(
-                Json.field(storeList, FIELD) != null,
-                all.stream().map(store -> Fields.unsigned(store, "id")).toList(),
-                all.stream()
-                        .filter(store -> Fields.flagOrFalse(store, "connected"))
-                        .map(store -> Fields.unsigned(store, "id"))
-                        .toList(),
-                sources);
-    }
+    public static UnregisteredStores of(StoreApi.Stores list) {
+List<UnregisteredStore> all = list.unregistered();
+Map<Long, String> sources = new HashMap<>();
+all.forEach(store -> sources.put(store.id(), store.sourceAddress()));
+sources.values().removeIf(String::isEmpty);
+return new UnregisteredStores(list.unregisteredStores() != null, all.stream().map(UnregisteredStore::id).toList(), all.stream().filter(UnregisteredStore::connected).map(UnregisteredStore::id).toList(), sources);
+}
 
     /**
      * Returns the failure of a command, corrected if it denies a store that is only unregistered.
@@ -71,7 +64,7 @@ public record UnregisteredStores(
             return failure;
         }
         UnregisteredStores all =
-                of(Cancellation.orElse(() -> client.get().json("get the stores", PATH), null));
+                Cancellation.orElse(() -> of(client.get().get("get the stores", ROUTE)), new UnregisteredStores(false, List.of(), List.of()));
         List<String> words = List.of(message.split("[\\s,;]+|: ", -1));
         List<Long> named =
                 all.ids.stream().filter(id -> words.contains(Long.toUnsignedString(id))).toList();
@@ -106,7 +99,7 @@ public record UnregisteredStores(
      */
     public static String awaited(PdClient client, long id, CtlException failure) {
         if (failure.exit() != ExitCode.NOT_FOUND
-                || !of(client.json("get the stores", PATH)).ids().contains(id)) {
+                || !of(client.get("get the stores", ROUTE)).ids().contains(id)) {
             throw failure;
         }
         return "store "

@@ -13,7 +13,7 @@ public final class ClusterCommand {
         return CommandNode.command(
                         "cluster",
                         "Shows the cluster's id and replica count.",
-                        call -> show(call, "get the cluster", "/pd/api/v1/cluster"))
+                        call -> show(call, "get the cluster", ClusterApi.CLUSTER))
                 .collected()
                 .example("pdctl cluster")
                 .with(
@@ -24,13 +24,13 @@ public final class ClusterCommand {
                                                 show(
                                                         call,
                                                         "get the cluster status",
-                                                        "/pd/api/v1/cluster/status"))
+                                                        ClusterApi.STATUS))
                                 .collected()
                                 .example("pdctl cluster status"));
     }
 
-    private static void show(Invocation call, String what, String path) {
-        Response answer = call.client().get(what, path);
+    private static void show(Invocation call, String what, Route<?> route) {
+        Response answer = call.client().call(what, route);
         call.show(View.body(answer.body().strip() + "\n"));
     }
 }

@@ -118,13 +118,13 @@ final class MaintenanceActions {
 
     private static void clearMarker(Invocation call) {
         String name = oneOf(call, "a marker", MARKERS);
-        call.client().delete("clear the marker", API + "admin/cluster/markers/" + name);
+        call.client().call("clear the marker", AdminApi.DELETE_MARKER.at(name));
         call.success(Map.of());
     }
 
     private static void resumeChecker(Invocation call) {
         String name = oneOf(call, "a checker", CHECKERS);
-        WriteResults.post(call, "resume the checker", API + "checker/" + name, Map.of("delay", 0));
+        WriteResults.post(call, "resume the checker", SchedulingApi.PAUSE_CHECKER.at(name), Map.of("delay", 0));
     }
 
     private static MemberStates.Member raftLeader(MemberStates states, String what) {
@@ -239,7 +239,7 @@ final class MaintenanceActions {
         WriteResults.post(
                 call,
                 "advance the timestamps",
-                API + "admin/reset-ts",
+                AdminApi.RESET_TS,
                 Map.of("tso", tso, "force-use-larger", true));
     }
 }

@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.client.Request;
  * {@link MaintenanceActions} has the other subcommands.
  */
 public final class MaintenanceCommand {
-    private static final String MAINTENANCE = "/pd/api/v2/maintenance";
+
 
     private MaintenanceCommand() {}
 
@@ -56,24 +56,20 @@ public final class MaintenanceCommand {
                 .argument("ID", "the task id");
     }
 
-    private static String path(Invocation call) {
-        StringBuilder path = new StringBuilder(MAINTENANCE);
-        call.arguments().forEach(word -> path.append('/').append(ApiCommands.segment(word)));
-        return path.toString();
-    }
+
 
     private static void set(Invocation call) {
         String description = call.option("--desc") == null ? "" : call.option("--desc");
-        Request request = new Request("start the maintenance task", "PUT", path(call), description);
+        Request request = new Request("start the maintenance task", AdminApi.START_TASK.at(call.arguments().toArray()), description);
         WriteResults.showRaw(
                 call, call.client().call(request.withHeader("Content-Type", "text/plain")));
     }
 
     private static void show(Invocation call) {
-        ApiCommands.show(call, "get the maintenance task", path(call));
+        ApiCommands.show(call, "get the maintenance task", call.arguments().isEmpty() ? AdminApi.TASKS : AdminApi.TASK.at(call.argument(0)));
     }
 
     private static void delete(Invocation call) {
-        WriteResults.showRaw(call, call.client().delete("end the maintenance task", path(call)));
+        WriteResults.showRaw(call, call.client().call("end the maintenance task", AdminApi.END_TASK.at(call.arguments().toArray())));
     }
 }

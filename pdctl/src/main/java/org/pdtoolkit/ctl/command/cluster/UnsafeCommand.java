@@ -24,7 +24,7 @@ import org.pdtoolkit.ctl.text.Durations;
  * lose data.
  */
 public final class UnsafeCommand {
-    private static final String RECOVERY = "/pd/api/v1/admin/unsafe/remove-failed-stores";
+
 
     private static final String EXAMPLE = "pdctl unsafe remove-failed-stores 4,5";
 
@@ -97,8 +97,8 @@ public final class UnsafeCommand {
     private static void deleteRecord(Invocation call) {
         String path = call.arguments().get(0);
         Confirmation.ask(call, "the record " + path + " will be deleted", "delete");
-        String target = "/pd/api/v1/admin/invalid-record?path=" + ApiCommands.segment(path);
-        WriteResults.show(call, call.client().delete("delete the record", target));
+        Route<?> route = AdminApi.DELETE_INVALID_RECORD.query("path=" + Route.encode(path));
+        WriteResults.show(call, call.client().call("delete the record", route));
     }
 
     private static void run(Invocation call) {
@@ -126,7 +126,7 @@ public final class UnsafeCommand {
         if (call.flag("--disable-paranoid-check")) {
             body.put("disable-paranoid-check", true);
         }
-        Request start = new Request("start the recovery", "POST", RECOVERY, Json.compact(body));
+        Request start = new Request("start the recovery", AdminApi.REMOVE_FAILED_STORES, Json.compact(body));
         String who = detect ? "the detected failed stores" : "stores " + words.get(0);
         Confirmation.ask(
                 call,
@@ -156,12 +156,12 @@ public final class UnsafeCommand {
     }
 
     private static void show(Invocation call) {
-        String body = call.client().get("get the recovery progress", RecoveryProgress.PATH).body();
+        String body = call.client().call("get the recovery progress", AdminApi.RECOVERY).body();
         call.show(new RecoveryProgress(body + "\n", call.names()));
     }
 
     private static void abort(Invocation call) {
         WriteResults.show(
-                call, call.client().post("abort the recovery", RECOVERY + "/abort", "null"));
+                call, call.client().call("abort the recovery", AdminApi.ABORT_RECOVERY, null));
     }
 }

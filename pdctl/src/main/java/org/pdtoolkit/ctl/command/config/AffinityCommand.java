@@ -20,7 +20,7 @@ import org.pdtoolkit.ctl.render.View;
  * stores.
  */
 final class AffinityCommand {
-    private static final String GROUPS = "/pd/api/v2/affinity-groups";
+
     private static final String UPDATE =
             "pdctl config affinity update --table-id 100 --leader 1 --voters 1,2,3";
 
@@ -91,20 +91,19 @@ final class AffinityCommand {
     }
 
     private static void show(Invocation call) {
-        boolean one = call.option("--table-id") != null;
-        String path = one ? GROUPS + "/" + group(call) : GROUPS;
-        Object tree = call.client().json("get the affinity groups", path);
-        call.show(View.body(Json.pretty(one ? tree : Json.field(tree, "affinity_groups"))));
+        String what = "get the affinity groups";
+Object shown = call.option("--table-id") != null ? call.client().get(what, KeyspaceApi.AFFINITY_GROUP.at(group(call)).raw()) : call.client().get(what, KeyspaceApi.AFFINITY_GROUPS).affinityGroups();
+call.show(View.body(Json.pretty(shown)));
     }
 
     private static void delete(Invocation call) {
         String group = group(call);
-        String force = call.flag("--force") ? "?force=true" : "";
+        String force = call.flag("--force") ? "force=true" : "";
         Confirmation.ask(
                 call,
                 "the regions of " + group + " will no longer be kept on the same stores",
                 call.option("--table-id"));
-        call.client().delete("delete the affinity group", GROUPS + "/" + group + force);
+        call.client().call("delete the affinity group", KeyspaceApi.DELETE_AFFINITY_GROUP.at(group).query(force));
         String done = "Affinity group " + group + " deleted";
         call.show(WriteResults.withMessage(done, done + "\n"));
     }
@@ -130,8 +129,7 @@ final class AffinityCommand {
         Request request =
                 new Request(
                         "update the affinity group",
-                        "PUT",
-                        GROUPS + "/" + group,
+                        KeyspaceApi.SET_AFFINITY_STORES.at(group),
                         Json.compact(body));
         Object placed = Json.parse(call.client().call(request).body());
         call.show(View.body(Json.pretty(placed)));

@@ -25,7 +25,7 @@ import org.pdtoolkit.ctl.preview.Effect;
 
 /** {@code config set} and {@code config delete}. */
 final class ConfigChange {
-    static final String MIDDLEWARE = "/pd/api/v1/service-middleware/config";
+
 
     private static final String CHANGE = "change the configuration";
     private static final String REPLICAS = "max-replicas";
@@ -96,7 +96,7 @@ final class ConfigChange {
             if (!unknown && !SettingValues.isUndecodable(e)) {
                 throw e;
             }
-            List<Setting> settings = settings(call, ApiCommands.CONFIG);
+            List<Setting> settings = settings(call, ConfigApi.ALL);
             if (unknown) {
                 throw withSuggestion(e, settings, key);
             }
@@ -113,16 +113,16 @@ final class ConfigChange {
 
     private static void post(Invocation call, String key, Object value) {
         call.predict(() ->
-                SettingValues.find(settings(call, ApiCommands.CONFIG), key)
+                SettingValues.find(settings(call, ConfigApi.ALL), key)
                         .map(now -> new Effect(now.path(), now.value(), value))
                         .stream()
                         .toList());
-        WriteResults.send(call, CHANGE, ApiCommands.CONFIG, Map.of(key, value));
+        WriteResults.send(call, CHANGE, ConfigApi.SET, Map.of(key, value));
     }
 
     /** Returns the current settings under a path, or none if the server lacks that endpoint. */
-    private static List<Setting> settings(Invocation call, String path) {
-        return SettingValues.flatten("", call.client().jsonIfServed("get the configuration", path));
+    private static List<Setting> settings(Invocation call, Route<?> route) {
+        return SettingValues.flatten("", call.client().getIfServed("get the configuration", route.raw()).orElse(null));
     }
 
     static CtlException withSuggestion(CtlException e, List<Setting> settings, String key) {
@@ -133,14 +133,8 @@ final class ConfigChange {
     }
 
     private static void warnIfFewerReplicas(Invocation call, JsonNumber wanted) {
-        if (Json.field(
-                                call.client()
-                                        .json(
-                                                "get the configuration",
-                                                "/pd/api/v1/config/replicate"),
-                                REPLICAS)
-                        instanceof JsonNumber now
-                && Double.parseDouble(wanted.text()) < Double.parseDouble(now.text())) {
+        long now = call.client().get("get the configuration", ConfigApi.REPLICATION).maxReplicas();
+if (Double.parseDouble(wanted.text()) < now) {
             call.note(
                     "lowering max-replicas (currently "
                             + now
@@ -173,7 +167,7 @@ final class ConfigChange {
         body.put("type", call.argument(0));
         body.put("label-key", call.argument(1));
         body.put("label-value", call.argument(2));
-        WriteResults.post(call, CHANGE, ApiCommands.CONFIG + "/label-property", body);
+        WriteResults.post(call, CHANGE, ConfigApi.SET_LABEL_PROPERTY, body);
         if (action.equals("set")
                 && !Cancellation.orElse(() -> LeaderRejection.hasScheduler(call.client()), true)) {
             call.session()
@@ -189,7 +183,7 @@ final class ConfigChange {
 
     private static void setVersion(Invocation call) {
         Map<String, String> body = Map.of("cluster-version", call.argument(0));
-        WriteResults.post(call, CHANGE, ApiCommands.CONFIG + "/cluster-version", body);
+        WriteResults.post(call, CHANGE, ConfigApi.SET_CLUSTER_VERSION, body);
     }
 
     private static CommandNode mode() {
@@ -225,9 +219,9 @@ final class ConfigChange {
 
     private static void setMode(Invocation call) {
         List<String> words = call.arguments();
-        String path = ApiCommands.CONFIG + "/replication-mode";
+        
         if (words.size() == 1) {
-            WriteResults.post(call, CHANGE, path, Map.of("replication-mode", words.get(0)));
+            WriteResults.post(call, CHANGE, ConfigApi.SET_REPLICATION_MODE, Map.of("replication-mode", words.get(0)));
             return;
         }
         String example = "pdctl config set replication-mode dr-auto-sync dr-replicas 1";
@@ -241,7 +235,7 @@ final class ConfigChange {
                         ? Values.number(words.get(2), "number of replicas", example)
                         : words.get(2);
         // PD ignores an unknown name here and reports success.
-        List<Setting> settings = settings(call, path);
+        List<Setting> settings = settings(call, ConfigApi.REPLICATION_MODE);
         String name = words.get(0) + "." + key;
         Setting setting = SettingValues.find(settings, name).orElse(null);
         if (setting == null && !settings.isEmpty()) {
@@ -251,7 +245,7 @@ final class ConfigChange {
                     "'pdctl config show replication-mode' lists the settings");
         }
         try {
-            WriteResults.post(call, CHANGE, path, Map.of(words.get(0), Map.of(key, value)));
+            WriteResults.post(call, CHANGE, ConfigApi.SET_REPLICATION_MODE, Map.of(words.get(0), Map.of(key, value)));
         } catch (CtlException e) {
             throw setting != null && SettingValues.isUndecodable(e)
                     ? SettingValues.wrongType(setting, words.get(2), e)
@@ -306,7 +300,7 @@ final class ConfigChange {
                                             words.get(2),
                                             "pdctl config set service-middleware"
                                                     + " audit enable-audit true")));
-            WriteResults.post(call, CHANGE, MIDDLEWARE, body);
+            WriteResults.post(call, CHANGE, AuditApi.SET_MIDDLEWARE, body);
             return;
         }
         String example = "pdctl config set service-middleware rate-limit GetRegions qps 100";
@@ -325,6 +319,6 @@ final class ConfigChange {
         if (service.equals("rate-limit")) {
             body.put("type", "label");
         }
-        WriteResults.post(call, CHANGE, MIDDLEWARE + "/" + service, body);
+        WriteResults.post(call, CHANGE, service.equals("rate-limit") ? AuditApi.SET_RATE_LIMIT : AuditApi.SET_GRPC_RATE_LIMIT, body);
     }
 }

@@ -64,34 +64,34 @@ public final class ConfigCommand {
                                 .collected())
                 .optional("KEY", "one setting, such as max-replicas", CompletionSource.SETTINGS)
                 .example("pdctl config show", "pdctl config show schedule")
-                .with(fromPd(part("all", "Shows the leader's full configuration.", "")))
-                .with(fromPd(part("schedule", "Shows the schedule settings.", "/schedule")))
-                .with(fromPd(part("replication", "Shows the replication settings.", "/replicate")))
+                .with(fromPd(part("all", "Shows the leader's full configuration.", ConfigApi.ALL)))
+                .with(fromPd(part("schedule", "Shows the schedule settings.", ConfigApi.SCHEDULE)))
+                .with(fromPd(part("replication", "Shows the replication settings.", ConfigApi.REPLICATION)))
                 .with(DefaultSettings.show())
                 .with(TemporaryCommands.show())
-                .with(part("label-property", "Shows the label properties.", "/label-property"))
-                .with(part("cluster-version", "Shows the cluster's version.", "/cluster-version"))
-                .with(part("replication-mode", "Shows the replication mode.", "/replication-mode"))
-                .with(part("server", "Shows the pd-server settings.", "/pd-server"))
+                .with(part("label-property", "Shows the label properties.", ConfigApi.LABEL_PROPERTIES))
+                .with(part("cluster-version", "Shows the cluster's version.", ConfigApi.CLUSTER_VERSION))
+                .with(part("replication-mode", "Shows the replication mode.", ConfigApi.REPLICATION_MODE))
+                .with(part("server", "Shows the pd-server settings.", ConfigApi.PD_SERVER))
                 .with(
                         ApiCommands.node(
                                         "service-middleware",
                                         "Shows the audit and rate limit settings.",
                                         GET,
-                                        ConfigChange.MIDDLEWARE)
+                                        AuditApi.MIDDLEWARE)
                                 .collected()
                                 .example("pdctl config show service-middleware"));
     }
 
-    private static CommandNode part(String name, String summary, String page) {
-        return CommandNode.command(name, summary, call -> showPart(call, page))
+    private static CommandNode part(String name, String summary, Route<?> route) {
+        return CommandNode.command(name, summary, call -> showPart(call, route))
                 .collected()
                 .example("pdctl config show " + name);
     }
 
-    private static void showPart(Invocation call, String page) {
-        ApiCommands.show(call, request(call, page));
-        if (page.isEmpty() || page.equals("/schedule")) {
+    private static void showPart(Invocation call, Route<?> route) {
+        ApiCommands.show(call, request(call, route));
+        if (route.equals(ConfigApi.ALL) || route.equals(ConfigApi.SCHEDULE)) {
             TemporaryCommands.noteOverrides(call);
         }
     }
@@ -100,8 +100,8 @@ public final class ConfigCommand {
         return node.flag(FROM_PD, "read from PD, not from the scheduling microservice");
     }
 
-    static Request request(Invocation call, String page) {
-        return routed(call, new Request(GET, "GET", ApiCommands.CONFIG + page, null));
+    static Request request(Invocation call, Route<?> route) {
+        return routed(call, new Request(GET, route));
     }
 
     /** Adds the header for {@code --from_pd}, if that flag is given. */
@@ -115,7 +115,7 @@ public final class ConfigCommand {
         Object all =
                 isMistypedSection(key)
                         ? Map.of()
-                        : Json.parse(call.client().call(request(call, "")).body());
+                        : Json.parse(call.client().call(request(call, ConfigApi.ALL)).body());
         call.show(View.body(Json.pretty(setting(all, key))));
     }
 
@@ -136,7 +136,7 @@ public final class ConfigCommand {
                 if (value instanceof Map<?, ?> settings) {
                     settings.keySet().forEach(one -> known.add(one.toString()));
                 }
-                value = Json.field(value, name);
+                value = Json.fields(value).get(name);
             }
             if (value != null) {
                 return value;
@@ -155,14 +155,14 @@ public final class ConfigCommand {
             showOne(call, call.argument(0));
             return;
         }
-        Object all = Json.parse(call.client().call(request(call, "")).body());
+        Object all = Json.parse(call.client().call(request(call, ConfigApi.ALL)).body());
         Map<String, Object> shown = new TreeMap<>();
         for (String part : List.of("replication", "schedule")) {
-            shown.put(part, ApiCommands.sorted(Json.field(all, part)));
-        }
-        if (shown.get("schedule") instanceof Map<?, ?> schedule) {
-            schedule.keySet().removeAll(HIDDEN);
-        }
+            Object section = ApiCommands.sorted(Json.fields(all).get(part));
+if (section instanceof Map<?, ?> settings) {
+settings.keySet().removeAll(HIDDEN);
+}
+shown.put(part, section); }
         call.show(View.body(Json.pretty(shown)));
         TemporaryCommands.noteOverrides(call);
     }

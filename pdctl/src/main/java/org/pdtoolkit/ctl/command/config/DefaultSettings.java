@@ -31,7 +31,7 @@ final class DefaultSettings {
 
     private DefaultSettings(Invocation call) {
         live = new LiveSettings(call.client());
-        Object config = call.client().json("get the defaults", ApiCommands.CONFIG + "/default");
+        Object config = call.client().get("get the defaults", ConfigApi.DEFAULTS.raw());
         Map<String, Object> reported = new TreeMap<>();
         SettingValues.flatten("", ClusterConfig.settings(config))
                 .forEach(one -> reported.put(one.path(), one.value()));
@@ -122,7 +122,7 @@ final class DefaultSettings {
             WriteResults.post(
                     call,
                     "reset the setting",
-                    ApiCommands.CONFIG + "/schedule",
+                    ConfigApi.SET_SCHEDULE,
                     Map.of(path.split("\\.", -1)[1], Map.of(SettingValues.name(path), value)));
         } else {
             ConfigChange.set(call, path, text(usual), value);

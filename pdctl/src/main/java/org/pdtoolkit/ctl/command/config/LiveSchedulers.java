@@ -23,7 +23,7 @@ import org.pdtoolkit.schedule.scheduler.SchedulerValidator;
 
 /** The running schedulers with their settings, without their state. */
 final class LiveSchedulers {
-    static final String CONFIG = "/pd/api/v1/scheduler-config/";
+
     static final String ROLES = "roles";
 
     /** The schedulers that tools add for a task on given stores or keys, such as a restart. */
@@ -50,15 +50,15 @@ final class LiveSchedulers {
     private final List<String> tasks = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
-    LiveSchedulers(PdClient client, String clusterId, Object config) {
+    LiveSchedulers(PdClient client, String clusterId, ConfigApi.Config config) {
         this.client = client;
         version =
                 Settings.DEFAULTS.with(
-                        Setting.CLUSTER_VERSION, Json.text(config, "cluster-version"));
-        List<String> names = ClusterNames.schedulers(client);
+                        Setting.CLUSTER_VERSION, config.clusterVersion());
+        List<String> names = client.get("get the schedulers", SchedulingApi.SCHEDULERS);
         if (names.isEmpty()
-                && Json.list(Json.field(config, "schedule"), "schedulers-v2").stream()
-                        .anyMatch(entry -> !Json.text(entry, "disable").equals("true"))) {
+                && config.schedule().schedulersV2().stream()
+                        .anyMatch(entry -> !entry.disable())) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "cannot read the schedulers: the leader has not started them yet",
@@ -104,8 +104,8 @@ final class LiveSchedulers {
 
     private Object read(String name) {
         try {
-            String path = CONFIG + ApiCommands.segment(name) + "/list";
-            return ClusterConfig.parse(client.get("get the settings of " + name, path).body());
+            
+            return ClusterConfig.parse(client.call("get the settings of " + name, SchedulingApi.CONFIG.at(name)).body());
         } catch (CtlException e) {
             // Older versions of PD have no endpoint for a scheduler without settings.
             if (e.is(Reason.MISSING_ROUTE)) {
@@ -147,8 +147,8 @@ final class LiveSchedulers {
             Object record = ClusterConfig.storedScheduler(client, clusterId, HOT);
             Object stored = record == null ? defaults(HOT).orElseThrow() : record;
             for (String key : SUBSTITUTES.keySet()) {
-                if (usesNewerLoad(Json.field(stored, key))) {
-                    shown.put(key, inEffect(key, Json.field(stored, key)));
+                if (usesNewerLoad(Json.fields(stored).get(key))) {
+                    shown.put(key, inEffect(key, Json.fields(stored).get(key)));
                 }
             }
         } catch (CtlException e) {

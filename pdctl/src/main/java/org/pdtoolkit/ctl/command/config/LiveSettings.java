@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.config;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,7 +15,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.option.Setting;
@@ -29,13 +30,13 @@ final class LiveSettings {
     static final long KEYS_PER_MIB = 10_000;
 
     /** The endpoints of the sections. Unlike the whole configuration, the leader serves them. */
-    private static final Map<String, String> SECTIONS =
+    private static final Map<String, Route<?>> SECTIONS =
             Map.of(
-                    "schedule", "/schedule",
-                    "replication", "/replicate",
-                    "replication-mode", "/replication-mode",
-                    "pd-server", "/pd-server",
-                    "label-property", "/label-property");
+                    "schedule", ConfigApi.SCHEDULE,
+                    "replication", ConfigApi.REPLICATION,
+                    "replication-mode", ConfigApi.REPLICATION_MODE,
+                    "pd-server", ConfigApi.PD_SERVER,
+                    "label-property", ConfigApi.LABEL_PROPERTIES);
 
     /**
      * A store that is not Tombstone.
@@ -51,7 +52,7 @@ final class LiveSettings {
 
     private final PdClient client;
     private final Members members;
-    private final Map<Object, Object> config = new LinkedHashMap<>();
+    private final ConfigApi.Config config;
     private final Map<String, Object> settings = new TreeMap<>();
     private RuleSet rules;
     private LiveSchedulers schedulers;
@@ -59,13 +60,12 @@ final class LiveSettings {
 
     LiveSettings(PdClient client) {
         this.client = client;
-        members = Members.read(client);
-        if (wholeConfig() instanceof Map<?, ?> whole) {
-            config.putAll(whole);
-        }
-        SECTIONS.forEach((section, path) -> config.put(section, get(ApiCommands.CONFIG + path)));
+        members = client.members();
+        Map<String, Object> whole = new LinkedHashMap<>(Json.fields(wholeConfig()));
+SECTIONS.forEach((section, route) -> whole.put(section, client.get(GET, route.raw())));
+config = Json.convert(ConfigApi.Config.class, whole);
         for (SettingValues.Setting one :
-                SettingValues.flatten("", ClusterConfig.settings(config))) {
+                SettingValues.flatten("", ClusterConfig.settings(whole))) {
             if (!(one.value() instanceof Map<?, ?>)
                     && !one.path().matches("(cluster-version|label-property|.*meta-service-).*")) {
                 settings.put(one.path(), one.value());
@@ -80,21 +80,20 @@ final class LiveSettings {
         }
     }
 
-    private Object get(String path) {
-        return client.json(GET, path);
-    }
+
 
     /** Asks the leader if it is reachable: a follower of pd-server has outdated sections. */
     private Object wholeConfig() {
-        Object whole = get(ApiCommands.CONFIG);
-        for (Members.Member member : members.members()) {
+        Object whole = client.get(GET, ConfigApi.ALL.raw());
+String responder = Json.convert(ConfigApi.Config.class, whole).name();
+        for (MemberApi.Member member : members.members()) {
             if (member.name().equals(members.leader())
-                    && !member.name().equals(Json.text(whole, "name"))
+                    && !member.name().equals(responder)
                     && ServerProgram.of(client) == ServerProgram.PD_SERVER) {
                 try {
                     PdClient direct =
-                            new PdClient(client.connection().withEndpoints(member.endpoints()));
-                    return direct.json(GET, ApiCommands.CONFIG);
+                            new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
+                    return direct.get(GET, ConfigApi.ALL.raw());
                 } catch (CtlException e) {
                     if (e.exit() != ExitCode.CANNOT_CONNECT) {
                         throw e;
@@ -106,8 +105,8 @@ final class LiveSettings {
     }
 
     private List<String> rejectLeader() {
-        return Json.list(config.get("label-property"), "reject-leader").stream()
-                .map(label -> Json.text(label, "key") + "=" + Json.text(label, "value"))
+        return config.rejectingLabels().stream()
+                .map(label -> label.key() + "=" + label.value())
                 .sorted()
                 .toList();
     }
@@ -179,13 +178,12 @@ final class LiveSettings {
 
     private Store store(StoreStatus store) {
         String id = store.idText();
-        Object limit = Json.field(Json.field(config.get("schedule"), "store-limit"), id);
-        Object status = store.status();
+        StoreApi.Limit limit = config.schedule().storeLimit().get(id);
         Map<String, Object> numbers = new LinkedHashMap<>();
-        numbers.put(ADD_PEER, Json.field(limit, "add-peer"));
-        numbers.put(REMOVE_PEER, Json.field(limit, "remove-peer"));
-        numbers.put(LEADER_WEIGHT, Json.field(status, "leader_weight"));
-        numbers.put(REGION_WEIGHT, Json.field(status, "region_weight"));
+        numbers.put(ADD_PEER, limit == null ? null : JsonNumber.of(limit.addPeer()));
+        numbers.put(REMOVE_PEER, limit == null ? null : JsonNumber.of(limit.removePeer()));
+        numbers.put(LEADER_WEIGHT, JsonNumber.of(store.status().leaderWeight()));
+        numbers.put(REGION_WEIGHT, JsonNumber.of(store.status().regionWeight()));
         numbers.replaceAll((name, value) -> ValueType.NUMBER.parse(value));
         return new Store(id, store.address(), store.isOffline(), store.labels(), numbers);
     }

@@ -22,7 +22,7 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 
 /** The placement rules that a settings file may hold, and their JSON form. */
 final class ManagedRules {
-    private static final JsonFactory JSON = new JsonFactory();
+
 
     private ManagedRules() {}
 
@@ -32,53 +32,23 @@ final class ManagedRules {
         Map<String, RuleGroup> groups = new TreeMap<>();
         client.read(
                 RuleGroups.GET,
-                RuleGroups.BUNDLES,
+                RuleApi.BUNDLES,
                 body -> {
                     rules.clear();
                     groups.clear();
-                    try (JsonParser parser = JSON.createParser(body)) {
-                        parser.nextToken();
-                        while (parser.nextToken() == JsonToken.START_OBJECT) {
-                            readBundle(parser, rules, groups);
-                        }
-                    }
+                    RuleApi.forEachBundle(body, id -> RuleOwner.programOf(id).isEmpty(), bundle -> {
+String id = bundle.groupId();
+groups.put(id, new RuleGroup(id, bundle.groupIndex(), bundle.groupOverride()));
+bundle.rules().stream().map(rule -> rule.input().stored()).forEach(rule -> rules.put(rule.key(), rule));
+});
                 });
         rules.putIfAbsent(RuleSet.DEFAULT_RULE, null);
         return RuleSet.defaults(Settings.DEFAULTS).with(rules, groups);
     }
 
-    private static void readBundle(
-            JsonParser parser, Map<Rule.Key, Rule> rules, Map<String, RuleGroup> groups)
-            throws IOException {
-        Map<String, Object> bundle = new TreeMap<>();
-        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-            if (parser.nextToken() != JsonToken.START_ARRAY) {
-                bundle.put(field, tree(parser));
-            } else if (RuleOwner.programOf(Json.text(bundle, "group_id")).isPresent()) {
-                parser.skipChildren();
-            } else {
-                while (parser.nextToken() == JsonToken.START_OBJECT) {
-                    Rule rule =
-                            RuleJson.input(Json.text(bundle, "group_id"), tree(parser)).stored();
-                    rules.put(rule.key(), rule);
-                }
-            }
-        }
-        String id = Json.text(bundle, "group_id");
-        if (RuleOwner.programOf(id).isEmpty()) {
-            boolean override = Json.text(bundle, "group_override").equals("true");
-            long index = Long.parseLong(bundle.getOrDefault("group_index", 0).toString());
-            groups.put(id, new RuleGroup(id, index, override));
-        }
-    }
 
-    private static Object tree(JsonParser parser) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator copy = JSON.createGenerator(text)) {
-            copy.copyCurrentStructure(parser);
-        }
-        return Json.parse(text.toString());
-    }
+
+
 
     /** Returns the fields of a rule that are set, without its group and id. Null for no rule. */
     static Map<String, Object> fields(Rule rule) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.config;
 
+import org.pdtoolkit.api.RuleApi.RuleEdit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,7 +40,7 @@ import org.pdtoolkit.units.Located;
  * rule follows these settings unless it has a count.
  */
 final class PlacementChanges {
-    private static final String BATCH = ApiCommands.CONFIG + "/rules/batch";
+
     private static final String INDEX = "group_index";
     private static final String OVERRIDE = "group_override";
 
@@ -185,37 +186,36 @@ final class PlacementChanges {
         }
     }
 
-    private void readRule(String group, Located entry) {
-        Map<String, Object> fields;
-        try {
-            fields = new RuleFile(file.source()).ruleOfBundle(entry);
+    /** An export leaves some fields out of pd/default, so adding one must not clear the others. */
+private RuleEdit completed(RuleEdit rule) {
+boolean own = rule.count() != null && defaultRule(current) != null;
+Rule model = own ? defaultRule(current) : RuleSet.defaultRule(wanted);
+return rule.withDefaults(model.count(), model.locationLabels(), model.isolationLevel());
+}
+
+private void readRule(String group, Located entry) {
+        RuleEdit rule; try {
+            rule = new RuleFile(file.source()).ruleOfBundle(entry);
         } catch (CtlException e) {
             file.mistake(entry, e);
             return;
         }
-        Rule.Key key = new Rule.Key(group, Json.text(fields, "id"));
-        if (key.equals(RuleSet.DEFAULT_RULE)) {
-            // An export leaves out these fields, so adding one of them must not clear the others.
-            boolean own = fields.containsKey("count") && defaultRule(current) != null;
-            Rule model = own ? defaultRule(current) : RuleSet.defaultRule(wanted);
-            fields.putIfAbsent("count", new JsonNumber(Integer.toString(model.count())));
-            fields.putIfAbsent("location_labels", model.locationLabels());
-            fields.putIfAbsent("isolation_level", model.isolationLevel());
-        }
+        Rule.Key key = new Rule.Key(group, rule.id());
+        
         Located first = ruleSources.put(key, entry);
         if (first != null) {
             String message = name(key) + " appears twice, first in line " + first.line();
             file.mistake(entry, message, "give each its own id, or remove one");
         } else if (RuleOwner.isOfRestore(key)) {
             file.mistake(entry, "BR owns " + name(key) + " during a restore", "remove the rule");
-        } else if (!fields.containsKey("count")) {
+        } else if (rule.count() == null && !key.equals(RuleSet.DEFAULT_RULE)) {
             file.mistake(
                     entry,
                     name(key) + " has no count",
                     "set count to the number of replicas, or to 0 to delete the rule");
         } else {
             try {
-                edit(key, RuleJson.input(group, fields));
+                edit(key, (key.equals(RuleSet.DEFAULT_RULE) ? completed(rule) : rule).rule(group).input());
             } catch (RuleRefused e) {
                 file.mistake(entry, "invalid " + name(key) + ": " + reason(e), hint(e));
             }
@@ -327,7 +327,7 @@ final class PlacementChanges {
                             ManagedRules.fields(reset),
                             source);
             List<Object> body = List.of(operation(reset.key(), reset));
-            plan.post(Stage.RESET_DEFAULT_RULE, BATCH, body, List.of(change), false);
+            plan.post(Stage.RESET_DEFAULT_RULE, RuleApi.BATCH, body, List.of(change), false);
         }
     }
 
@@ -403,11 +403,11 @@ final class PlacementChanges {
                 body.add(bundle(sent, id));
             }
         }
-        String path = groupEdits.isEmpty() ? BATCH : RuleGroups.BUNDLES + "?partial=true";
+        Route<?> route = groupEdits.isEmpty() ? RuleApi.BATCH : RuleApi.SET_BUNDLES.query("partial=true");
         boolean independent =
                 !plan.has(Stage.LABELS, Stage.STRICT_LABELS, Stage.REPLICATION, Stage.ENABLE_RULES)
                         && !settings.changes(Setting.KEY_TYPE);
-        plan.post(early ? Stage.EARLY_RULES : Stage.RULES, path, body, changes, independent);
+        plan.post(early ? Stage.EARLY_RULES : Stage.RULES, route, body, changes, independent);
     }
 
     private static Map<String, Object> json(RuleGroup group) {

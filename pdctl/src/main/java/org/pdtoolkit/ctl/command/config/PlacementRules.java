@@ -82,7 +82,7 @@ final class PlacementRules {
     private static void enable(Invocation call, boolean enabled) {
         // PD expects this setting as a string, not a JSON boolean.
         Map<String, String> body = Map.of("enable-placement-rules", Boolean.toString(enabled));
-        WriteResults.send(call, SWITCH, ApiCommands.CONFIG, body);
+        WriteResults.send(call, SWITCH, ConfigApi.SET, body);
         call.success(body);
     }
 
@@ -94,7 +94,7 @@ final class PlacementRules {
     }
 
     /** Returns the endpoint for the rules that the flags select. */
-    private static String rulesPath(Invocation call) {
+    private static Route<?> rulesRoute(Invocation call) {
         String group = call.option("--group");
         String rule = call.option("--id");
         String region = call.option("--region");
@@ -107,26 +107,23 @@ final class PlacementRules {
             String id =
                     Ids.decimal(
                             region, "region id", "pdctl config placement-rules show --region 2");
-            return "/rules/region/" + id + (call.flag("--detail") ? "/detail" : "");
+            return call.flag("--detail") ? RuleApi.FIT.at(id) : RuleApi.RULES_OF_REGION.at(id);
         }
         if (group == null) {
             if (rule != null) {
                 throw CtlException.usage("--id requires --group", example);
             }
-            return "/rules";
+            return RuleApi.RULES;
         }
-        String segment = ApiCommands.segment(group);
-        return rule == null
-                ? "/rules/group/" + segment
-                : "/rule/" + segment + "/" + ApiCommands.segment(rule);
+        return rule == null ? RuleApi.RULES_OF_GROUP.at(group) : RuleApi.RULE.at(group, rule);
     }
 
     private static void show(Invocation call) {
-        ApiCommands.show(call, ConfigCommand.request(call, rulesPath(call)));
+        ApiCommands.show(call, ConfigCommand.request(call, rulesRoute(call)));
     }
 
     private static void load(Invocation call) {
-        String body = call.client().call(ConfigCommand.request(call, rulesPath(call))).body();
+        String body = call.client().call(ConfigCommand.request(call, rulesRoute(call))).body();
         // Wrap a single rule in a list, so that the save command can read the file.
         String list = call.option("--id") == null ? body : "[\n" + body + "]\n";
         UserFiles.write(call, "rules", fileOr(call, "--out", "rules.json"), list);
@@ -142,9 +139,8 @@ final class PlacementRules {
         List<Map<String, Object>> rules =
                 new RuleFile(fileOr(call, "--in", "rules.json")).rules(call::note);
         RuleChanges changes = new RuleChanges(call);
-        rules.forEach(changes::apply);
-        String path = ApiCommands.CONFIG + "/rules/batch";
-        changes.send(new Request("save the rules", "POST", path, Json.compact(rules)));
+        rules.forEach(rule -> changes.apply(Json.convert(RuleApi.RuleEdit.class, rule)));
+        changes.send(new Request("save the rules", RuleApi.BATCH, Json.compact(rules)));
         changes.show(View.success(Map.of("rules", rules.size())));
     }
 }

@@ -26,17 +26,9 @@ import org.pdtoolkit.ctl.text.Words;
  * must match pd-ctl's.
  */
 final class RuleChanges {
-    private static final Set<String> NOT_COMPARED =
-            Set.of(
-                    "group_id",
-                    "id",
-                    "version",
-                    "create_timestamp",
-                    "action",
-                    "delete_by_id_prefix");
 
-    /** The values that PD treats like an absent field. */
-    private static final Set<Object> DEFAULTS = Set.of("", false, new JsonNumber("0"), List.of());
+
+
 
     /** A rule, or the settings of a group if {@code rule} is null. */
     private record Key(String group, String rule) {
@@ -55,7 +47,7 @@ final class RuleChanges {
     RuleChanges(Invocation call) {
         this.call = call;
         try {
-            Json.items(call.client().json(RuleGroups.GET, RuleGroups.BUNDLES))
+            call.client().get(RuleGroups.GET, RuleApi.BUNDLES)
                     .forEach(this::addBundle);
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE)) {
@@ -68,11 +60,11 @@ final class RuleChanges {
     }
 
     /** Applies one entry of a batch; see {@link RuleFile#rules}. */
-    void apply(Map<String, Object> rule) {
-        Key key = new Key(Json.text(rule, "group_id"), Json.text(rule, "id"));
-        if (rule.get("action").equals("add")) {
-            after.put(key, comparable(rule));
-        } else if (Boolean.TRUE.equals(rule.get("delete_by_id_prefix"))) {
+    void apply(RuleApi.RuleEdit rule) {
+        Key key = new Key(rule.groupId(), rule.id());
+        if (rule.action().equals("add")) {
+            after.put(key, Json.tree(rule.rule("").content()));
+        } else if (rule.deleteByIdPrefix()) {
             after.keySet()
                     .removeIf(one ->
                             one.group().equals(key.group())
@@ -89,39 +81,19 @@ final class RuleChanges {
     }
 
     /** Adds a group with its rules. */
-    void addBundle(Object bundle) {
-        String group = Json.text(bundle, "group_id");
-        Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("index", Json.field(bundle, "group_index"));
-        settings.put("override", Json.field(bundle, "group_override"));
-        Object set = comparable(settings);
+    void addBundle(RuleApi.Bundle bundle) {
+        String group = bundle.groupId();
+        record Settings(@Omitted long index, @Omitted boolean override) {}
+Object set = Json.tree(new Settings(bundle.groupIndex(), bundle.groupOverride()));
         if (!set.equals(Map.of())) {
             after.put(new Key(group, null), set);
         }
-        for (Object rule : Json.list(bundle, "rules")) {
-            after.put(new Key(group, Json.text(rule, "id")), comparable(rule));
+        for (RuleApi.PlacementRule rule : bundle.rules()) {
+            after.put(new Key(group, rule.id()), Json.tree(rule.content()));
         }
     }
 
-    private static Object comparable(Object tree) {
-        if (tree instanceof List<?> list) {
-            return list.stream().map(RuleChanges::comparable).toList();
-        }
-        if (!(tree instanceof Map<?, ?> map)) {
-            return tree;
-        }
-        Map<Object, Object> fields = new LinkedHashMap<>();
-        map.forEach((name, value) -> {
-            if (value != null
-                    && !DEFAULTS.contains(value)
-                    && !NOT_COMPARED.contains(name.toString())) {
-                boolean hex = name.equals("start_key") || name.equals("end_key");
-                fields.put(
-                        name, hex ? value.toString().toLowerCase(Locale.ROOT) : comparable(value));
-            }
-        });
-        return fields;
-    }
+
 
     /** Returns the changes, deletions first. */
     private List<Effect> effects() {

@@ -1,5 +1,8 @@
 package org.pdtoolkit.ctl.command.config;
 
+import java.lang.reflect.ParameterizedType;
+import org.pdtoolkit.api.RuleApi.RuleEdit;
+import org.pdtoolkit.api.RuleApi.BundleEdit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -45,46 +48,25 @@ final class RuleFile {
     }
 
     /** A kind of JSON object, with the types of its fields. */
-    private record Shape(String name, Map<String, Type> fields) {}
+    private record Shape(String name, Map<String, Type> fields) {
+static Shape of(String name, Class<?> record) {
+return new Shape(name, RecordField.of(record).stream().collect(Collectors.toMap(RecordField::name, Shape::typeOf)));
+}
 
-    private static final Shape RULE =
-            new Shape(
-                    "a rule",
-                    Map.ofEntries(
-                            Map.entry("group_id", Type.STRING),
-                            Map.entry("id", Type.STRING),
-                            Map.entry("index", Type.INTEGER),
-                            Map.entry("override", Type.BOOLEAN),
-                            Map.entry("start_key", Type.STRING),
-                            Map.entry("end_key", Type.STRING),
-                            Map.entry("role", Type.STRING),
-                            Map.entry("is_witness", Type.BOOLEAN),
-                            Map.entry("count", Type.INTEGER),
-                            Map.entry("label_constraints", Type.CONSTRAINTS),
-                            Map.entry("location_labels", Type.STRINGS),
-                            Map.entry("isolation_level", Type.STRING),
-                            Map.entry("version", Type.INTEGER),
-                            Map.entry("create_timestamp", Type.INTEGER),
-                            Map.entry("action", Type.STRING),
-                            Map.entry("delete_by_id_prefix", Type.BOOLEAN)));
+private static Type typeOf(RecordField field) {
+if (field.type() instanceof ParameterizedType list) {
+Object item = list.getActualTypeArguments()[0];
+return item.equals(String.class) ? Type.STRINGS : item.equals(RuleEdit.class) ? Type.RULES : Type.CONSTRAINTS;
+}
+return field.type().equals(String.class) ? Type.STRING : field.type().equals(boolean.class) ? Type.BOOLEAN : Type.INTEGER;
+}
+}
 
-    private static final Shape BUNDLE =
-            new Shape(
-                    "a rule bundle",
-                    Map.of(
-                            "group_id",
-                            Type.STRING,
-                            "group_index",
-                            Type.INTEGER,
-                            "group_override",
-                            Type.BOOLEAN,
-                            "rules",
-                            Type.RULES));
+    private static final Shape RULE = Shape.of("a rule", RuleEdit.class);
 
-    private static final Shape CONSTRAINT =
-            new Shape(
-                    "a label constraint",
-                    Map.of("key", Type.STRING, "op", Type.STRING, "values", Type.STRINGS));
+    private static final Shape BUNDLE = Shape.of("a rule bundle", BundleEdit.class);
+
+    private static final Shape CONSTRAINT = Shape.of("a label constraint", RuleApi.Constraint.class);
 
     /** The fields of an entry that deletes a rule without saying {@code "count": 0}. */
     private static final Set<String> DELETION =
@@ -123,10 +105,9 @@ final class RuleFile {
         Set<Object> added = new HashSet<>();
         for (Located entry :
                 root.content() instanceof Map ? List.of(root) : items(root, Type.RULES.expected)) {
-            Map<String, Object> rule = object(entry, RULE);
-            require(entry, rule, "group_id", "the rule");
-            require(entry, rule, "id", "the rule");
-            if (Json.text(rule, "count").matches("-0*[1-9]\\d*")) {
+            Map<String, Object> fields = object(entry, RULE); RuleEdit rule = Json.convert(RuleEdit.class, fields); require(entry, rule.groupId(), "group_id", "the rule");
+            require(entry, rule.id(), "id", "the rule");
+            if (rule.count() != null && rule.count() < 0) {
                 warn.accept(
                         file.name()
                                 + ":"
@@ -134,26 +115,25 @@ final class RuleFile {
                                 + ": the rule is skipped, because its count is negative");
                 continue;
             }
-            String action = action(entry, rule);
+            String action = action(entry, rule, fields.keySet());
             if (action.equals("add")) {
-                requireNew(entry, added, "rule " + rule.get("group_id") + "/" + rule.get("id"));
+                requireNew(entry, added, "rule " + rule.groupId() + "/" + rule.id());
             }
-            rule.put("action", action);
-            rules.add(rule);
+            fields.put("action", action); rules.add(fields);
         }
         return rules;
     }
 
-    private String action(Located entry, Map<String, Object> rule) {
-        String name = "rule " + rule.get("group_id") + "/" + rule.get("id");
+    private String action(Located entry, RuleEdit rule, Set<String> named) {
+        String name = "rule " + rule.groupId() + "/" + rule.id();
         String hint = "set \"count\" to the number of replicas, or to 0 to delete the rule";
-        String given = Json.text(rule, "action");
-        if (!rule.containsKey("count")
-                && !DELETION.containsAll(rule.keySet())
+        String given = rule.action();
+        if (rule.count() == null
+                && !DELETION.containsAll(named)
                 && !given.equals("del")) {
             throw file.error(entry, name + " has no count, which would delete it", hint);
         }
-        long count = Long.parseLong(rule.getOrDefault("count", 0).toString());
+        long count = rule.count() == null ? 0 : rule.count();
 
         String action = count == 0 ? "del" : "add";
         if (!given.isEmpty() && !given.equals(action)) {
@@ -166,27 +146,26 @@ final class RuleFile {
     }
 
     /** Reads one bundle. */
-    Map<String, Object> bundle() {
+    RuleApi.Bundle bundle() {
         refuseOtherShape(BUNDLE, false);
         return bundle(file.root());
     }
 
     /** Reads a list of bundles. */
-    List<Map<String, Object>> bundles() {
+    List<RuleApi.Bundle> bundles() {
         refuseOtherShape(BUNDLE, true);
-        List<Map<String, Object>> bundles = new ArrayList<>();
+        List<RuleApi.Bundle> bundles = new ArrayList<>();
         Set<Object> groups = new HashSet<>();
         for (Located entry : items(file.root(), "a list of rule bundles")) {
-            Map<String, Object> bundle = bundle(entry);
-            requireNew(entry, groups, "group " + bundle.get("group_id"));
+            RuleApi.Bundle bundle = bundle(entry);
+            requireNew(entry, groups, "group " + bundle.groupId());
             bundles.add(bundle);
         }
         return bundles;
     }
 
-    private Map<String, Object> bundle(Located entry) {
-        Map<String, Object> bundle = object(entry, BUNDLE);
-        require(entry, bundle, "group_id", "the rule bundle");
+    private RuleApi.Bundle bundle(Located entry) {
+        RuleApi.Bundle bundle = Json.convert(BundleEdit.class, object(entry, BUNDLE)).bundle(); require(entry, bundle.groupId(), "group_id", "the rule bundle");
         return bundle;
     }
 
@@ -194,18 +173,17 @@ final class RuleFile {
         List<Object> rules = new ArrayList<>();
         Set<Object> ids = new HashSet<>();
         for (Located entry : items(list, Type.RULES.expected)) {
-            Map<String, Object> rule = ruleOfBundle(entry);
-            requireNew(entry, ids, "rule " + rule.get("id"));
+            RuleEdit rule = ruleOfBundle(entry);
+            requireNew(entry, ids, "rule " + rule.id());
             rules.add(rule);
         }
         return rules;
     }
 
     /** Reads one rule of a bundle. */
-    Map<String, Object> ruleOfBundle(Located entry) {
-        Map<String, Object> rule = object(entry, RULE);
-        require(entry, rule, "id", "the rule");
-        if (rule.containsKey("delete_by_id_prefix") || "del".equals(rule.get("action"))) {
+    RuleEdit ruleOfBundle(Located entry) { RuleEdit rule = Json.convert(RuleEdit.class, object(entry, RULE));
+        require(entry, rule.id(), "id", "the rule");
+        if (rule.deleteByIdPrefix() || rule.action().equals("del")) {
             throw file.error(
                     entry,
                     "a rule bundle cannot contain a deletion",
@@ -326,11 +304,11 @@ final class RuleFile {
                 untyped ? "" : "the matching 'load' command writes a valid file");
     }
 
-    private void require(Located entry, Map<String, Object> fields, String name, String subject) {
-        if (Json.text(fields, name).isEmpty()) {
-            throw file.error(entry, subject + " has no " + name, "add the field \"" + name + "\"");
-        }
-    }
+    private void require(Located entry, String value, String name, String subject) {
+if (value.isEmpty()) {
+throw file.error(entry, subject + " has no " + name, "add the field \"" + name + "\"");
+}
+}
 
     private void requireNew(Located entry, Set<Object> seen, String name) {
         if (!seen.add(name)) {

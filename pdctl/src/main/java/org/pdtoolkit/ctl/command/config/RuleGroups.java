@@ -27,7 +27,7 @@ import org.pdtoolkit.ctl.client.Response;
  */
 final class RuleGroups {
     static final String GET = "get the rule groups";
-    static final String BUNDLES = ApiCommands.CONFIG + "/placement-rule";
+
     private static final String RULES = "pdctl config placement-rules ";
 
     private RuleGroups() {}
@@ -64,15 +64,11 @@ final class RuleGroups {
 
     private static void show(Invocation call) {
         List<String> words = call.arguments();
-        String page =
-                words.isEmpty()
-                        ? "/rule_groups"
-                        : "/rule_group/" + ApiCommands.segment(words.get(0));
-        ApiCommands.show(call, read(call, ApiCommands.CONFIG + page));
+        ApiCommands.show(call, read(call, words.isEmpty() ? RuleApi.GROUPS : RuleApi.GROUP.at(words.get(0))));
     }
 
-    private static Response read(Invocation call, String path) {
-        return call.client().call(ConfigCommand.routed(call, new Request(GET, "GET", path, null)));
+    private static Response read(Invocation call, Route<?> route) {
+        return call.client().call(ConfigCommand.routed(call, new Request(GET, route)));
     }
 
     private static void set(Invocation call) {
@@ -81,7 +77,7 @@ final class RuleGroups {
         body.put("id", call.argument(0));
         body.put("index", Values.number(call.argument(1), "group index", example));
         body.put("override", Values.parseBoolean(call.argument(2), example));
-        WriteResults.post(call, "set the rule group", ApiCommands.CONFIG + "/rule_group", body);
+        WriteResults.post(call, "set the rule group", RuleApi.SET_GROUP, body);
     }
 
     private static CommandNode delete(String parent) {
@@ -94,13 +90,12 @@ final class RuleGroups {
     }
 
     private static void delete(Invocation call) {
-        String path = BUNDLES + "/" + ApiCommands.segment(call.argument(0));
-        String query = call.flag("--regexp") ? "?regexp" : "";
+        String query = call.flag("--regexp") ? "regexp" : "";
         String what = call.flag("--regexp") ? "every group that matches " : "the group ";
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(
                 call.flag("--regexp") ? matcher(call.argument(0)) : call.argument(0)::equals);
-        Request request = new Request("delete the rule group", "DELETE", path + query, null);
+        Request request = new Request("delete the rule group", RuleApi.DELETE_BUNDLE.at(call.argument(0)).query(query));
         String warning = what + call.argument(0) + " will be deleted with all its rules";
         changes.show(WriteResults.raw(changes.send(request, warning, call.argument(0))));
     }
@@ -167,27 +162,27 @@ final class RuleGroups {
     }
 
     private static void get(Invocation call) {
-        String path = BUNDLES + "/" + ApiCommands.segment(call.argument(0));
-        write(call, PlacementRules.fileOr(call, "--out", ""), path);
+        
+        write(call, PlacementRules.fileOr(call, "--out", ""), RuleApi.BUNDLE.at(call.argument(0)));
     }
 
     private static void load(Invocation call) {
-        write(call, PlacementRules.fileOr(call, "--out", "rules.json"), BUNDLES);
+        write(call, PlacementRules.fileOr(call, "--out", "rules.json"), RuleApi.BUNDLES);
     }
 
-    private static void write(Invocation call, String file, String path) {
+    private static void write(Invocation call, String file, Route<?> route) {
         if (file.isEmpty()) {
-            ApiCommands.show(call, read(call, path));
+            ApiCommands.show(call, read(call, route));
             return;
         }
-        UserFiles.write(call, "rule group", file, read(call, path).body());
+        UserFiles.write(call, "rule group", file, read(call, route).body());
     }
 
     private static void setBundle(Invocation call) {
         String name = PlacementRules.fileOr(call, "--in", "group.json");
         RuleFile file = new RuleFile(name);
-        Map<String, Object> bundle = file.bundle();
-        String group = Json.text(bundle, "group_id");
+        RuleApi.Bundle bundle = file.bundle();
+        String group = bundle.groupId();
         if (!call.arguments().isEmpty() && !call.argument(0).equals(group)) {
             throw CtlException.usage(
                     name + " holds the group '" + group + "', not '" + call.argument(0) + "'",
@@ -196,26 +191,26 @@ final class RuleGroups {
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(group::equals);
         changes.addBundle(bundle);
-        String path = BUNDLES + "/" + ApiCommands.segment(group);
+        
         changes.show(
                 WriteResults.raw(
                         changes.send(
-                                new Request("save the rule bundle", "POST", path, file.text()))));
+                                new Request("save the rule bundle", RuleApi.SET_BUNDLE.at(group), file.text()))));
     }
 
     private static void save(Invocation call) {
         RuleFile file = new RuleFile(PlacementRules.fileOr(call, "--in", "rules.json"));
-        List<Map<String, Object>> bundles = file.bundles();
+        List<RuleApi.Bundle> bundles = file.bundles();
         boolean partial = call.flag("--partial");
-        Set<Object> named =
-                bundles.stream().map(bundle -> bundle.get("group_id")).collect(Collectors.toSet());
+        Set<String> named =
+                bundles.stream().map(RuleApi.Bundle::groupId).collect(Collectors.toSet());
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(group -> !partial || named.contains(group));
         bundles.forEach(changes::addBundle);
-        String path = BUNDLES + (partial ? "?partial=true" : "");
+        Route<?> route = RuleApi.SET_BUNDLES.query(partial ? "partial=true" : "");
         changes.show(
                 WriteResults.raw(
                         changes.send(
-                                new Request("save the rule bundles", "POST", path, file.text()))));
+                                new Request("save the rule bundles", route, file.text()))));
     }
 }

@@ -17,7 +17,7 @@ import org.pdtoolkit.units.Located;
 
 /** Validates the schedulers in a settings file, and plans which to add, configure and remove. */
 final class SchedulerChanges {
-    private static final String PATH = "/pd/api/v1/schedulers";
+
 
     private final SettingsFile file;
     private final LiveSettings live;
@@ -75,7 +75,7 @@ final class SchedulerChanges {
             remove(name, entry);
         } else if (Boolean.TRUE.equals(wanted) && !running) {
             Change change = new Change("scheduler " + name, null, Map.of(), entry);
-            plan.post(Stage.START_SCHEDULERS, PATH, Map.of("name", name), List.of(change), true);
+            plan.post(Stage.START_SCHEDULERS, SchedulingApi.ADD_SCHEDULER, Map.of("name", name), List.of(change), true);
         }
         if (configured) {
             configure(name, file.fields(entry, name, current.keySet()), current, running);
@@ -85,7 +85,7 @@ final class SchedulerChanges {
     private void remove(String name, Located source) {
         plan.delete(
                 Stage.STOP_SCHEDULERS,
-                PATH + "/" + ApiCommands.segment(name),
+                SchedulingApi.REMOVE_SCHEDULER.at(name),
                 new Change("scheduler " + name, Map.of(), null, source));
     }
 
@@ -106,7 +106,7 @@ final class SchedulerChanges {
         boolean roles = body.containsKey(LiveSchedulers.ROLES);
         plan.post(
                 running ? Stage.SETTINGS : Stage.START_SCHEDULERS,
-                LiveSchedulers.CONFIG + ApiCommands.segment(name) + (roles ? "/roles" : "/config"),
+                (roles ? SchedulingApi.SET_ROLES : SchedulingApi.SET_CONFIG).at(name),
                 roles ? body.get(LiveSchedulers.ROLES) : body,
                 changes,
                 running);

@@ -258,15 +258,15 @@ final class SettingChanges {
     private void planSteps() {
         for (Stage stage : Stage.values()) {
             Predicate<String> due = path -> stage(path) == stage;
-            planSection(stage, "schedule", "/schedule", due);
-            planSection(stage, "replication", "/replicate", due);
-            planSection(stage, "replication-mode", "/replication-mode", due);
+            planSection(stage, "schedule", ConfigApi.SET_SCHEDULE, due);
+            planSection(stage, "replication", ConfigApi.SET_REPLICATION, due);
+            planSection(stage, "replication-mode", ConfigApi.SET_REPLICATION_MODE, due);
         }
         for (String path : changed) {
             // pd-server would apply several of these settings one by one, in a random order.
             if (path.matches("(pd-server|keyspace)\\..*")) {
                 Map<String, Object> body = Map.of(path, encoded(path));
-                plan.post(Stage.SETTINGS, ApiCommands.CONFIG, body, List.of(change(path)), true);
+                plan.post(Stage.SETTINGS, ConfigApi.SET, body, List.of(change(path)), true);
             }
         }
         if (changes(Setting.REJECT_LEADER_LABELS)) {
@@ -278,7 +278,7 @@ final class SettingChanges {
     }
 
     /** Changes the settings of a section in one request, because some constrain each other. */
-    private void planSection(Stage stage, String section, String endpoint, Predicate<String> due) {
+    private void planSection(Stage stage, String section, Route<?> endpoint, Predicate<String> due) {
         List<String> paths =
                 changed.stream()
                         .filter(path -> path.startsWith(section + "."))
@@ -294,7 +294,7 @@ final class SettingChanges {
         sent.forEach(path -> values.put(path, encoded(path)));
         plan.post(
                 stage,
-                ApiCommands.CONFIG + endpoint,
+                endpoint,
                 SettingValues.nest(values).get(section),
                 paths.stream().map(this::change).toList(),
                 stage != Stage.ENABLE_RULES);
@@ -314,8 +314,8 @@ final class SettingChanges {
                         add ? null : Map.of(),
                         add ? Map.of() : null,
                         sources.get(path));
-        String endpoint = ApiCommands.CONFIG + "/label-property";
-        plan.post(Stage.DEPENDENT_SETTINGS, endpoint, body, List.of(change), true);
+        
+        plan.post(Stage.DEPENDENT_SETTINGS, ConfigApi.SET_LABEL_PROPERTY, body, List.of(change), true);
     }
 
     private Object encoded(String path) {

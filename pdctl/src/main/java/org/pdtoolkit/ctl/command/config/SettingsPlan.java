@@ -115,25 +115,24 @@ final class SettingsPlan {
     }
 
     /** Adds a POST request, unless it has no changes. */
-    void post(Stage stage, String path, Object body, List<Change> changes, boolean independent) {
-        add(stage, "POST", path, Json.compact(body), changes, independent);
+    void post(Stage stage, Route<?> route, Object body, List<Change> changes, boolean independent) {
+        add(stage, route, Json.compact(body), changes, independent);
     }
 
-    void delete(Stage stage, String path, Change change) {
-        add(stage, "DELETE", path, null, List.of(change), true);
+    void delete(Stage stage, Route<?> route, Change change) {
+        add(stage, route, null, List.of(change), true);
     }
 
     private void add(
             Stage stage,
-            String method,
-            String path,
+            Route<?> route,
             String body,
             List<Change> changes,
             boolean independent) {
         if (!changes.isEmpty()) {
             String more = changes.size() == 1 ? "" : " and " + (changes.size() - 1) + " more";
             String what = "change " + changes.get(0).effect().name() + more;
-            steps.add(new Step(stage, new Request(what, method, path, body), changes, independent));
+            steps.add(new Step(stage, new Request(what, route, body), changes, independent));
         }
     }
 

@@ -76,8 +76,7 @@ final class SettingsPreview {
 
     /** Returns whether a step decides where peers belong, or how fast they get there. */
     private static boolean isChained(Step step) {
-        String path = step.request().path();
-        return path.matches(ApiCommands.CONFIG + "(/schedule)?")
+        return step.request().is(ConfigApi.SET) || step.request().is(ConfigApi.SET_SCHEDULE)
                 || (step.stage().compareTo(Stage.STORE_LIMITS) >= 0
                         && step.stage().compareTo(Stage.REMOVE_LABELS) <= 0);
     }

@@ -23,7 +23,7 @@ final class StoreChanges {
     static final String ADDRESS = "address";
     static final String LABELS = "labels";
 
-    private static final String PATH = "/pd/api/v1/store/";
+
     private static final List<String> KEYS =
             List.of(
                     ADDRESS,
@@ -127,7 +127,7 @@ final class StoreChanges {
             body.put("region", region.effect().after());
             changes.add(region);
         }
-        plan.post(Stage.DEPENDENT_SETTINGS, PATH + store.id() + "/weight", body, changes, true);
+        plan.post(Stage.DEPENDENT_SETTINGS, StoreApi.SET_WEIGHT.at(store.id()), body, changes, true);
     }
 
     /** Finds a store by its id or address. The ids of another cluster mean nothing here. */
@@ -204,7 +204,7 @@ final class StoreChanges {
                                     value.isEmpty() ? null : value,
                                     named.getOrDefault(key, section))));
             boolean independent = !live.isOn(Setting.STRICTLY_MATCH_LABEL);
-            plan.post(stage, PATH + store.id() + "/label", body, changes, independent);
+            plan.post(stage, StoreApi.SET_LABELS.at(store.id()), body, changes, independent);
         });
         if (!edited.isEmpty() && staysStrict() && !settings.changes(Setting.LOCATION_LABELS)) {
             checkStrictly(store, section);
@@ -259,8 +259,8 @@ final class StoreChanges {
         Map<String, Object> body = new TreeMap<>();
         body.put("type", key.replace("-limit", ""));
         body.put("rate", change.effect().after());
-        String path = PATH + store.id() + "/limit";
-        plan.post(Stage.STORE_LIMITS, path, body, List.of(change), settable);
+        
+        plan.post(Stage.STORE_LIMITS, StoreApi.SET_LIMIT.at(store.id()), body, List.of(change), settable);
     }
 
     /** Returns the change of a limit or weight, or null if there is none. */

@@ -106,39 +106,37 @@ final class TemporaryCommands {
     }
 
     private static void list(Invocation call) {
-        List<Object> items = new ArrayList<>();
+        List<Item> items = new ArrayList<>();
         settings(call)
-                .forEach(one -> items.add(item("setting", one.key(), one.value(), one.expires())));
+                .forEach(one -> items.add(new Item("setting", one.key(), one.value(), one.expires())));
         for (SchedulingPause pause : pauses(call)) {
             String value = pause.kind() == SchedulingPause.Kind.LABEL ? "schedule=deny" : "paused";
             String kind = pause.kind().name().toLowerCase(Locale.ROOT);
-            items.add(item(kind, pause.name(), value, pause.expires()));
+            items.add(new Item(kind, pause.name(), value, pause.expires()));
         }
         call.show(
                 new TabularResponse(Json.pretty(items), tree -> table(items, call.client().now())));
     }
 
-    private static Object item(String kind, String name, String value, Instant expires) {
-        Map<String, Object> item = new LinkedHashMap<>();
-        item.put("kind", kind);
-        item.put("name", name);
-        item.put("value", value);
-        item.put("expires", expires == null ? "" : Times.utc(expires));
-        return item;
-    }
+    /** One temporary value or pause. The time is empty if the server does not report it. */
+private record Item(String kind, String name, String value, String expires) {
+Item(String kind, String name, String value, Instant expires) {
+this(kind, name, value, expires == null ? "" : Times.utc(expires));
+}
+}
 
-    private static Table table(List<Object> items, Instant now) {
+    private static Table table(List<Item> items, Instant now) {
         if (items.isEmpty()) {
             return new Table(List.of(), List.of(List.of("No temporary settings or pauses.")));
         }
         List<List<String>> rows = new ArrayList<>();
-        for (Object item : items) {
-            String expires = Json.text(item, "expires");
+        for (Item item : items) {
+            String expires = item.expires();
             rows.add(
                     List.of(
-                            Json.text(item, "kind"),
-                            Json.text(item, "name"),
-                            Json.text(item, "value"),
+                            item.kind(),
+                            item.name(),
+                            item.value(),
                             expires.isEmpty()
                                     ? "not reported"
                                     : Times.relative(Instant.parse(expires), now)));
@@ -161,9 +159,9 @@ final class TemporaryCommands {
             }
         }
         if (!values.isEmpty()) {
-            String path = ApiCommands.CONFIG + "?ttlSecond=0";
+            
             requests.add(
-                    new Request("delete the temporary values", "POST", path, Json.compact(values)));
+                    new Request("delete the temporary values", ConfigApi.SET.query("ttlSecond=0"), Json.compact(values)));
         }
         for (SchedulingPause pause : pauses(call)) {
             if (chosen.test(pause.name())) {

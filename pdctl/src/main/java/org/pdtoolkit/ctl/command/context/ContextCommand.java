@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.context;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.BomText;
@@ -214,7 +214,7 @@ public final class ContextCommand {
         String problem = "the response has no cluster id";
         StringBuilder text = new StringBuilder();
         try {
-            Members members = Members.parse(client.get("get the cluster id", Members.PATH).body());
+            Members members = client.members();
             add(text, ConfigFile.CLUSTER_ID, members.hasClusterId() ? members.clusterId() : "");
         } catch (CtlException e) {
             problem = e.getMessage();

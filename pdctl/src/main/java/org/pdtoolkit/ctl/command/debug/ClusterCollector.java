@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.debug;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.io.IOException;
@@ -37,7 +38,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Transport;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.tidb.Catalog;

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.time.Duration;
@@ -22,7 +23,6 @@ import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Metrics;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.model.StoreLiveness;
@@ -86,7 +86,7 @@ final class ClusterView {
             String failure = "";
             if (leaderless == 0 || leaderless < states.reachable().size()) {
                 try {
-                    members = Members.parse(client.get("get the leader", Members.PATH).body());
+                    members = client.get("get the leader", MemberApi.MEMBERS);
                 } catch (CtlException e) {
                     Cancellation.check();
                     if (e.exit() == ExitCode.PERMISSION) {
@@ -210,28 +210,27 @@ final class ClusterView {
     }
 
     /** Returns the response of an endpoint under {@link #API}, which is requested only once. */
-    Object cached(String what, String path) {
-        return responses.computeIfAbsent(path, unseen -> get(what, path));
-    }
+    @SuppressWarnings("unchecked")
+<T> T cached(String what, Route<T> route) {
+return (T) responses.computeIfAbsent(route.path(), unseen -> get(what, route));
+}
 
     /** Requests an endpoint under {@link #API} from the leader. */
-    Object get(String what, String path) {
-        return client.json("get " + what, API + path);
-    }
+    <T> T get(String what, Route<T> route) {
+return client.get("get " + what, route);
+}
 
-    /**
-     * Like {@link #get}, but returns {@code null} if the server lacks the endpoint or the object.
-     */
-    Object find(String what, String path) {
-        try {
-            return get(what, path);
-        } catch (CtlException e) {
-            if (e.isMissing()) {
-                return null;
-            }
-            throw e;
-        }
-    }
+    /** Like {@link #get}, but returns empty if the server lacks the endpoint or the object. */
+<T> Optional<T> find(String what, Route<T> route) {
+try {
+return Optional.of(get(what, route));
+} catch (CtlException e) {
+if (e.isMissing()) {
+return Optional.empty();
+}
+throw e;
+}
+}
 
     /** Returns the stores in maintenance, by id. */
     Map<Long, StoreMaintenance.Entry> storesInMaintenance() {
@@ -239,16 +238,16 @@ final class ClusterView {
     }
 
     /** Returns the scheduling settings. */
-    Object schedule() {
-        return cached("the scheduling settings", "config/schedule");
+    ConfigApi.Schedule schedule() {
+        return cached("the scheduling settings", ConfigApi.SCHEDULE);
     }
 
-    Object replication() {
-        return cached("the replication settings", "config/replicate");
+    ConfigApi.Replication replication() {
+        return cached("the replication settings", ConfigApi.REPLICATION);
     }
 
     long maxReplicas() {
-        return Fields.unsigned(replication(), "max-replicas");
+        return replication().maxReplicas();
     }
 
     /** Sends a request to all reachable members in parallel. */

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.SchedulingApi.SchedulerConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -48,16 +49,16 @@ final class EvictionChecks {
         maintenance.values().forEach(this::inMaintenance);
         pinned(LeaderEvictions.MANUAL, "keeps all leaders off store ", maintenance.keySet());
         pinned("grant-leader-scheduler", "moves all leaders to store ", Set.of());
-        Object slow = config(SLOW_STORE);
-        ids(slow, "evict-stores").forEach(id -> slowDisk(id, slow));
-        for (long id : ids(slow, "evicted-network-slow-stores")) {
+        SchedulerConfig slow = config(SLOW_STORE);
+        ids(slow, SchedulerConfig::evictStores).forEach(id -> slowDisk(id, slow));
+        for (long id : ids(slow, SchedulerConfig::evictedNetworkSlowStores)) {
             evicted(
                     SLOW_STORE,
                     id,
                     "its network is slow",
                     "check the network of that host; leaders return after it has recovered");
         }
-        for (long id : ids(config(SLOW_TREND), "evict-by-trend-stores")) {
+        for (long id : ids(config(SLOW_TREND), SchedulerConfig::evictByTrendStores)) {
             evicted(
                     SLOW_TREND,
                     id,
@@ -86,7 +87,7 @@ final class EvictionChecks {
                     "look for a store without leaders",
                     commands.pdctl("store"));
         }
-        if (Fields.items(cluster.cached("the schedulers", "schedulers")).isEmpty()) {
+        if (cluster.cached("the schedulers", SchedulingApi.SCHEDULERS).isEmpty()) {
             // Throws if a new leader has yet to start a stored eviction.
             LeaderEvictions.manual(cluster.client());
         }
@@ -94,28 +95,23 @@ final class EvictionChecks {
     }
 
     /** Returns the settings of a scheduler, or {@code null} if it is not running or hides them. */
-    private Object config(String scheduler) {
-        boolean running =
-                cluster.cached("the schedulers", "schedulers") instanceof List<?> names
-                        && names.contains(scheduler);
-        if (!running) {
+    private SchedulerConfig config(String scheduler) {
+        if (!cluster.cached("the schedulers", SchedulingApi.SCHEDULERS).contains(scheduler)) {
             return null;
         }
         Optional<Object> state = LeaderEvictions.state(cluster.client(), scheduler);
         if (state.isEmpty()) {
             unreported.add(scheduler);
         }
-        return state.orElse(null);
+        return state.map(LeaderEvictions::typed).orElse(null);
     }
 
-    private static List<Long> ids(Object config, String field) {
-        return Fields.listOrEmpty(config, field).stream()
-                .map(id -> Long.parseUnsignedLong(id.toString()))
-                .toList();
-    }
+    private static List<Long> ids(SchedulerConfig config, Function<SchedulerConfig, List<Long>> field) {
+return Optional.ofNullable(config).map(field).orElse(List.of());
+}
 
     private long slowScore(long id) {
-        return (long) stores.get(id).figure("slow_score", 0);
+        return stores.get(id).status().slowScore();
     }
 
     private void inMaintenance(StoreMaintenance.Entry entry) {
@@ -131,11 +127,7 @@ final class EvictionChecks {
     }
 
     private void pinned(String scheduler, String effect, Set<Long> reported) {
-        if (Json.field(config(scheduler), "store-id-ranges") instanceof Map<?, ?> ranges) {
-            for (Object store : ranges.keySet()) {
-                if (reported.contains(Long.parseUnsignedLong(store.toString()))) {
-                    continue;
-                }
+        for (long id : ids(config(scheduler), SchedulerConfig::rangeStores)) { String store = Long.toUnsignedString(id); if (!reported.contains(id)) {
                 report.warning(
                         CHECK,
                         scheduler + " " + effect + store,
@@ -145,8 +137,8 @@ final class EvictionChecks {
         }
     }
 
-    private void slowDisk(long id, Object config) {
-        if (Json.field(config, "recovery-duration") == null) {
+    private void slowDisk(long id, SchedulerConfig config) {
+        if (config.recoveryDuration() == null) {
             evicted(
                     SLOW_STORE,
                     id,
@@ -154,7 +146,7 @@ final class EvictionChecks {
                     "check the disk of that host; leaders return after it has recovered");
             return;
         }
-        long seconds = Fields.unsignedOrZero(config, "recovery-duration");
+        long seconds = config.recoveryDuration();
         String wait = "recovery-duration (" + seconds + " s)";
         if (slowScore(id) > 1 || stores.dead(id)) {
             evicted(
@@ -171,14 +163,8 @@ final class EvictionChecks {
                         List.of(
                                 commands.pdctl("scheduler remove", SLOW_STORE),
                                 commands.pdctl("scheduler add", SLOW_STORE)));
-        for (String setting : List.of("recovery-duration", "batch", "enable-network-slow-store")) {
-            String value = Json.text(config, setting);
-            if (!List.of("", "false").contains(value)) {
-                reset.add(
-                        commands.pdctl(
-                                "scheduler config " + SLOW_STORE + " set " + setting, value));
-            }
-        }
+        SchedulerConfig settings = new SchedulerConfig(null, null, List.of(), null, null, seconds, config.batch(), config.enableNetworkSlowStore());
+Json.fields(Json.tree(settings)).forEach((setting, value) -> reset.add(commands.pdctl("scheduler config " + SLOW_STORE + " set " + setting, value.toString())));
         evicted(
                 SLOW_STORE,
                 id,

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.AdminApi.InvalidRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import org.pdtoolkit.ctl.model.MemberStates;
 
 /** Checks each member for internal errors, invalid stored records and a failing log. */
 final class FailureChecks {
-    private static final String PATH = "/pd/api/v1/admin/failures";
+
     static final String ERRORS = "errors";
     private static final String RECORDS = "records";
 
@@ -45,16 +46,16 @@ final class FailureChecks {
         int before = report.size();
         int responses = 0;
         boolean lacking = false;
-        for (Map.Entry<MemberStates.Member, ClusterView.Reply<String>> entry :
-                cluster.askEach(client -> client.getLocal("get the failures", PATH).body())
+        for (Map.Entry<MemberStates.Member, ClusterView.Reply<AdminApi.Failures>> entry :
+                cluster.askEach(client -> client.getLocal("get the failures", AdminApi.FAILURES))
                         .entrySet()) {
             CtlException failure = entry.getValue().failure();
             if (failure == null) {
                 responses++;
-                Object failures = Json.parse(entry.getValue().value());
-                invalidRecords(Fields.list(failures, "invalid_records"));
-                internalErrors(entry.getKey().name(), Fields.list(failures, "internal_errors"));
-                log(entry.getKey().name(), Json.field(failures, "log"));
+                AdminApi.Failures failures = entry.getValue().value();
+                invalidRecords(failures.invalidRecords());
+                internalErrors(entry.getKey().name(), failures.internalErrors());
+                Optional.ofNullable(failures.log()).ifPresent(log -> log(entry.getKey().name(), log));
             } else if (!failure.isMissing()) {
                 report.notChecked(ERRORS, failure);
                 report.blockedBy(ERRORS, DEPENDENTS);
@@ -78,21 +79,21 @@ final class FailureChecks {
         }
     }
 
-    private void invalidRecords(List<?> records) {
+    private void invalidRecords(List<InvalidRecord> records) {
         // List first the invalid records that block scheduling, because the list may be truncated.
-        List<?> shown =
+        List<InvalidRecord> shown =
                 records.stream()
-                        .sorted((a, b) -> Boolean.compare(blocks(b), blocks(a)))
+                        .sorted(Comparator.comparing(record -> !record.blocksScheduling()))
                         .limit(RECORDS_SHOWN_MAX)
                         .toList();
-        for (Object record : shown) {
-            String path = Json.text(record, "path");
-            String finding = "invalid record " + path + ": " + Json.text(record, "reason");
-            boolean deletable = Fields.flagOrFalse(record, "deletable");
+        for (InvalidRecord record : shown) {
+            String path = record.path();
+            String finding = "invalid record " + path + ": " + record.reason();
+            boolean deletable = record.deletable();
             report.add(
                     RECORDS,
-                    blocks(record) ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
-                    blocks(record) ? "scheduling is stopped by " + finding : finding,
+                    record.blocksScheduling() ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
+                    record.blocksScheduling() ? "scheduling is stopped by " + finding : finding,
                     deletable
                             ? "rewrite the record through its API, or delete it"
                             : "correct the record as the finding describes",
@@ -102,28 +103,24 @@ final class FailureChecks {
             report.warning(
                     RECORDS,
                     records.size() - shown.size() + " more records are invalid",
-                    "GET " + PATH + " on the leader lists them all");
+                    AdminApi.FAILURES + " on the leader lists them all");
         }
     }
 
-    private static boolean blocks(Object record) {
-        return Fields.flagOrFalse(record, "blocks_scheduling");
-    }
 
-    private void log(String member, Object log) {
+
+    private void log(String member, AdminApi.LogState log) {
         List<String> findings = new ArrayList<>();
-        String blocked = Json.text(log, "blocked_ms");
-        long blockedMillis = blocked.isEmpty() ? 0 : Long.parseLong(blocked);
+        long blockedMillis = log.blockedMs();
         if (blockedMillis > LOG_BLOCKED_MILLIS_MAX) {
             findings.add("a write to the log has been blocked for " + blockedMillis / 1_000 + " s");
         }
-        String time = Json.text(log, "last_drop_time");
-        if (!time.isEmpty() && isRecent(time)) {
+        Instant time = log.lastDropTime(); if (time != null && isRecent(time)) {
             findings.add(
                     "%s log lines were dropped, including %s audit records, the last at %s"
                             .formatted(
-                                    Json.text(log, "dropped_lines"),
-                                    Json.text(log, "dropped_audit_records"),
+                                    log.droppedLines(),
+                                    log.droppedAuditRecords(),
                                     time));
         }
         if (!findings.isEmpty()) {
@@ -137,23 +134,23 @@ final class FailureChecks {
         }
     }
 
-    private boolean isRecent(String time) {
-        return Instant.parse(time).isAfter(cluster.connection().now().minus(RECENT));
+    private boolean isRecent(Instant time) {
+        return time.isAfter(cluster.connection().now().minus(RECENT));
     }
 
-    private void internalErrors(String member, List<?> errors) {
-        for (Object error : errors) {
-            String time = Json.text(error, "last_time");
+    private void internalErrors(String member, List<AdminApi.InternalFailure> errors) {
+        for (AdminApi.InternalFailure error : errors) {
+            Instant time = error.lastTime();
             if (isRecent(time)) {
                 report.warning(
                         ERRORS,
                         "%s: internal error in %s (%s so far, the last at %s): %s"
                                 .formatted(
                                         member,
-                                        Json.text(error, "source"),
-                                        Json.text(error, "count"),
+                                        error.source(),
+                                        error.count(),
                                         time,
-                                        Json.text(error, "last_error")),
+                                        error.lastError()),
                         "this is a bug; report it with the stack trace that follows"
                                 + " 'internal error' in the log of "
                                 + member);

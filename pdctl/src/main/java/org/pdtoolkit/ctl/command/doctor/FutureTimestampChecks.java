@@ -49,15 +49,15 @@ final class FutureTimestampChecks {
      * @param points the GC safe points by keyspace id, for a server that cannot list the values
      */
     void run(Map<Long, Long> points) {
-        Object listing = cluster.find("the values ahead of the TSO", "gc/future-timestamps");
+        GcApi.FutureValues listing = cluster.find("the values ahead of the TSO", GcApi.FUTURE_TIMESTAMPS).orElse(null);
         if (listing == null) {
             compareWithMetrics(points);
-        } else if (!Fields.list(listing, "values").isEmpty()) {
-            fail(Fields.list(listing, "values"), Fields.unsignedOrZero(listing, "current"));
+        } else if (!listing.values().isEmpty()) {
+            fail(listing.values(), listing.current());
         }
     }
 
-    private void fail(List<?> values, long current) {
+    private void fail(List<GcApi.FutureValue> values, long current) {
         String finding =
                 values.stream()
                         .limit(NAMED_MAX)
@@ -67,7 +67,7 @@ final class FutureTimestampChecks {
             finding += "; and " + Words.count(values.size() - NAMED_MAX, "more value");
         }
         boolean gc =
-                values.stream().anyMatch(value -> Json.text(value, "kind").equals(GC_SAFE_POINT));
+                values.stream().anyMatch(value -> value.kind().equals(GC_SAFE_POINT));
         report.failed(
                 GcChecks.CHECK,
                 finding,
@@ -78,10 +78,10 @@ final class FutureTimestampChecks {
                 commands.pdctl("gc-state correct"));
     }
 
-    private static String describe(Object value, long current) {
-        String kind = Json.text(value, "kind");
-        long keyspace = Fields.unsignedOrZero(value, "keyspace_id");
-        long timestamp = Fields.unsignedOrZero(value, "timestamp");
+    private static String describe(GcApi.FutureValue value, long current) {
+        String kind = value.kind();
+        long keyspace = value.keyspaceId();
+        long timestamp = value.timestamp();
         return NAMES.getOrDefault(kind, kind)
                 + (keyspace == GcStates.NO_KEYSPACE ? "" : " of keyspace " + keyspace)
                 + " is "
@@ -117,7 +117,7 @@ final class FutureTimestampChecks {
                                     + " etcdctl; do not move the timestamps that far"
                             : "stop the writes, and move the timestamps past "
                                     + Times.utc(point)
-                                    + " with POST /pd/api/v1/admin/reset-ts");
+                                    + " with " + AdminApi.RESET_TS);
         }
     }
 }

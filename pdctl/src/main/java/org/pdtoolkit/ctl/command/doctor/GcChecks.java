@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.GcApi.SafePoints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,8 +14,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.model.GcStates;
-import org.pdtoolkit.ctl.model.SafePoints;
-import org.pdtoolkit.ctl.model.SafePoints.Service;
+import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.GcHolders;
@@ -54,7 +54,7 @@ final class GcChecks {
     }
 
     void run() {
-        SafePoints unified = SafePoints.of(cluster.get("the GC safe points", "gc/safepoint"));
+        SafePoints unified = cluster.get("the GC safe points", GcApi.SAFE_POINTS);
         GcStates states = new GcStates(List.of(), List.of());
         String scopeNote = "; this server does not report keyspaces";
         try {
@@ -67,7 +67,7 @@ final class GcChecks {
                 report.notChecked(CHECK, e);
             }
         }
-        long point = unified.gc();
+        long point = unified.gcSafePoint();
         Map<Long, Long> points = new TreeMap<>(Map.of(GcStates.NO_KEYSPACE, point));
         states.states().forEach(state -> points.putIfAbsent(state.keyspace(), state.gc()));
         report.attempt(
@@ -77,7 +77,7 @@ final class GcChecks {
         boolean globallyHeld = barriers(states.global(), "all keyspaces", running);
         unified(unified, point, globallyHeld);
         TicdcChecks ticdc = new TicdcChecks(cluster, commands, report);
-        report.attempt(CHECK, () -> ticdc.run(unified.services()));
+        report.attempt(CHECK, () -> ticdc.run(unified.serviceGcSafePoints()));
         for (GcStates.State state : states.states()) {
             long id = state.keyspace();
             String scope = "keyspace " + id;
@@ -133,10 +133,10 @@ final class GcChecks {
 
     private void unified(SafePoints unified, long point, boolean globallyHeld) {
         boolean held = globallyHeld;
-        List<Service> services = new ArrayList<>(unified.services());
+        List<ServiceSafePoint> services = new ArrayList<>(unified.serviceGcSafePoints());
         services.removeIf(one -> one.id().equals(SafePoints.WORKER) || one.ttlSeconds(now) <= 0);
         services.sort(Comparator.comparing(one -> Times.ofTso(one.ts())));
-        for (Service service : services) {
+        for (ServiceSafePoint service : services) {
             String id = service.id();
             long ts = service.ts();
             long ttl = service.ttlSeconds(now);
@@ -171,7 +171,7 @@ final class GcChecks {
      * Returns whether TiCDC has since renewed a safe point with another id; see {@link
      * TicdcChecks}.
      */
-    private static boolean isAbandoned(Service service, List<Service> services) {
+    private static boolean isAbandoned(ServiceSafePoint service, List<ServiceSafePoint> services) {
         String ticdc = GcHolders.ticdcCluster(service.id());
         return !ticdc.isEmpty()
                 && services.stream()

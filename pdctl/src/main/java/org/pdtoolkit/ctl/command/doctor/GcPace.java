@@ -22,7 +22,7 @@ final class GcPace {
     private final Instant now;
 
     /** The leader's report; {@code null} until an old safe point needs it. */
-    private List<?> advances;
+    private List<GcApi.GcAdvance> advances;
 
     GcPace(ClusterView cluster, Instant now) {
         this.cluster = cluster;
@@ -32,12 +32,12 @@ final class GcPace {
     /** Returns the time of the advance to {@code point}, if it is recent and at a normal pace. */
     Optional<Instant> lastAdvance(long keyspaceId, long point) {
         if (advances == null) {
-            advances = Fields.items(cluster.find("the progress of GC", "gc/progress"));
+            advances = cluster.find("the progress of GC", GcApi.PROGRESS).orElse(List.of());
         }
         return advances.stream()
-                .filter(one -> Fields.unsignedOrZero(one, "keyspace_id") == keyspaceId)
-                .filter(one -> Fields.unsignedOrZero(one, "safe_point") == point && keepsPace(one))
-                .map(one -> time(one, "advanced_at_ms"))
+                .filter(one -> one.keyspaceId() == keyspaceId)
+                .filter(one -> one.safePoint() == point && keepsPace(one))
+                .map(one -> Instant.ofEpochMilli(one.advancedAtMs()))
                 .findFirst();
     }
 
@@ -52,26 +52,24 @@ final class GcPace {
                 .isPresent();
     }
 
-    private boolean keepsPace(Object advance) {
-        long previous = Fields.unsignedOrZero(advance, "previous_safe_point");
+    private boolean keepsPace(GcApi.GcAdvance advance) {
+        long previous = advance.previousSafePoint();
         if (previous == 0) {
             return false;
         }
-        Instant at = time(advance, "advanced_at_ms");
+        Instant at = Instant.ofEpochMilli(advance.advancedAtMs());
         Duration step =
                 Duration.between(
                         Times.ofTso(previous),
-                        Times.ofTso(Fields.unsignedOrZero(advance, "safe_point")));
+                        Times.ofTso(advance.safePoint()));
         // A new leader has not seen the previous round, so it assumes a normal pace.
         Duration interval =
-                Fields.unsignedOrZero(advance, "previous_advanced_at_ms") == 0
+                advance.previousAdvancedAtMs() == 0
                         ? step
-                        : Duration.between(time(advance, "previous_advanced_at_ms"), at);
+                        : Duration.between(Instant.ofEpochMilli(advance.previousAdvancedAtMs()), at);
         Duration wait = Collections.min(List.of(WAIT_MIN.plus(interval.multipliedBy(2)), WAIT_MAX));
         return step.multipliedBy(2).compareTo(interval) >= 0 && now.isBefore(at.plus(wait));
     }
 
-    private static Instant time(Object advance, String name) {
-        return Instant.ofEpochMilli(Fields.unsignedOrZero(advance, name));
-    }
+
 }

@@ -21,10 +21,10 @@ final class MarkerChecks {
     }
 
     void run() {
-        for (Object task : tasks()) {
-            String type = Json.text(task, "type");
-            String id = Json.text(task, "id");
-            Instant since = Instant.ofEpochSecond(Fields.unsignedOrZero(task, "start_timestamp"));
+        for (AdminApi.Task task : cluster.client().find("get the maintenance task", AdminApi.TASKS).orElse(List.of())) {
+            String type = task.type();
+            String id = task.id();
+            Instant since = Instant.ofEpochSecond(task.startTimestamp());
             report.warning(
                     CHECK,
                     "the maintenance task "
@@ -42,14 +42,10 @@ final class MarkerChecks {
         report.okIfSilent(CHECK, "no maintenance task or restore is in progress");
     }
 
-    private List<?> tasks() {
-        return Fields.items(
-                cluster.client().find("get the maintenance task", "/pd/api/v2/maintenance"));
-    }
+
 
     private void marker(String name, String effect) {
-        if (Fields.flagOrFalse(
-                cluster.find("the marker " + name, "admin/cluster/markers/" + name), "marked")) {
+        if (cluster.find("the marker " + name, AdminApi.MARKER.at(name)).filter(AdminApi.Marker::marked).isPresent()) {
             report.warning(
                     CHECK,
                     "the marker " + name + " is set: " + effect,

@@ -1,5 +1,8 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -17,7 +20,6 @@ import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -312,7 +314,7 @@ final class MembershipChecks {
 
     /** Reports the preferred members that the leader does not hand over to, and returns them. */
     private Set<String> waitingMembers() {
-        MemberRaft.Succession succession =
+        RaftApi.Succession succession =
                 states.raftLeader()
                         .map(leader -> MemberRaft.read(cluster.connection(), states, leader))
                         .map(MemberRaft::succession)
@@ -321,7 +323,7 @@ final class MembershipChecks {
         if (succession == null) {
             return waiting;
         }
-        for (MemberRaft.Candidate one : succession.candidates()) {
+        for (RaftApi.Candidate one : succession.candidates()) {
             if (one.priority() > succession.priority() && one.failures() >= FAILURES_REPORTED) {
                 waiting.add(one.name());
                 report.warning(
@@ -339,7 +341,7 @@ final class MembershipChecks {
 
     private void versions() {
         Set<String> versions = new TreeSet<>();
-        for (Members.Member member : cluster.members().members()) {
+        for (MemberApi.Member member : cluster.members().members()) {
             if (!member.name().isEmpty() && !member.version().isEmpty()) {
                 versions.add(member.version());
             }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,13 +39,7 @@ final class MergeChecks {
         }
         List<Long> ids = empty.ids();
         for (int i = 0; i < ids.size(); i += Math.max(1, ids.size() / EXPLAINED)) {
-            Object explanation =
-                    cluster.find(
-                            "the explanation of a region",
-                            "explain/region/" + Long.toUnsignedString(ids.get(i)));
-            if (explanation != null) {
-                add(Fields.items(explanation));
-            }
+            cluster.find("the explanation of a region", SchedulingApi.EXPLAIN_REGION.at(ids.get(i))).ifPresent(this::add);
         }
         if (settings.isEmpty() && reasons.isEmpty()) {
             addSettings();
@@ -59,7 +54,7 @@ final class MergeChecks {
 
     private RegionSample emptyRegions() {
         try {
-            return RegionSample.read(cluster.client(), "regions/check/empty-region", LISTED_MAX);
+            return RegionSample.read(cluster.client(), "empty-region", LISTED_MAX);
         } catch (CtlException e) {
             if (!e.isMissing()) {
                 throw e;
@@ -69,25 +64,25 @@ final class MergeChecks {
     }
 
     /** Adds one region's lasting obstacles, or else the merge checker's first reason. */
-    private void add(List<?> findings) {
-        List<?> lasting =
+    private void add(List<Finding> findings) {
+        List<Finding> lasting =
                 findings.stream()
                         .filter(one ->
-                                List.of("no-merge", "halted").contains(Json.text(one, "cause")))
+                                List.of("no-merge", "halted").contains(one.cause()))
                         .toList();
-        for (Object finding : lasting) {
-            String step = Json.text(finding, "next_step");
+        for (Finding finding : lasting) {
+            String step = finding.nextStep();
             if (step.isEmpty()) {
-                reasons.add(Json.text(finding, "reason"));
+                reasons.add(finding.reason());
             } else {
-                settings.add(Json.text(finding, "reason"), step);
+                settings.add(finding.reason(), step);
             }
         }
         if (lasting.isEmpty()) {
             reasons.add(
                     findings.stream()
-                            .filter(one -> Json.text(one, "source").equals("merge-checker"))
-                            .map(one -> Json.text(one, "reason"))
+                            .filter(one -> one.who().equals("merge-checker"))
+                            .map(one -> one.reason())
                             .findFirst()
                             .orElse("PD is merging or repairing some"));
         }
@@ -95,22 +90,20 @@ final class MergeChecks {
 
     /** Judges by the settings, because pd-server does not explain regions. */
     private void addSettings() {
-        for (Setting setting :
-                List.of(
-                        Setting.MERGE_SCHEDULE_LIMIT,
-                        Setting.MAX_MERGE_REGION_SIZE,
-                        Setting.ENABLE_CROSS_TABLE_MERGE)) {
-            String name = setting.path().substring(setting.path().indexOf('.') + 1);
-            String value = Json.text(cluster.schedule(), name);
-            if (value.equals("0") || value.equals("false")) {
-                settings.add(
-                        name + " is " + value,
-                        "pdctl config set " + name + " " + setting.defaultValue());
-            }
-        }
+        ConfigApi.Schedule schedule = cluster.schedule();
+addIfOff(Setting.MERGE_SCHEDULE_LIMIT, schedule.mergeScheduleLimit());
+addIfOff(Setting.MAX_MERGE_REGION_SIZE, schedule.maxMergeRegionSize());
+addIfOff(Setting.ENABLE_CROSS_TABLE_MERGE, schedule.enableCrossTableMerge());
         reasons.add(
                 "PD merges them after split-merge-interval ("
-                        + Json.text(cluster.schedule(), "split-merge-interval")
+                        + cluster.schedule().splitMergeInterval()
                         + "), except across the boundaries of placement and label rules");
     }
+
+private void addIfOff(Setting setting, Object value) {
+String name = setting.path().substring(setting.path().indexOf('.') + 1);
+if (value.equals(0L) || value.equals(false)) {
+settings.add(name + " is " + value, "pdctl config set " + name + " " + setting.defaultValue());
+}
+}
 }

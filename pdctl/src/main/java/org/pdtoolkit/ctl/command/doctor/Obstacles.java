@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,10 +20,10 @@ final class Obstacles {
     /**
      * Adds the findings of one response, which is {@code null} if the server has no such endpoint.
      */
-    void addAll(Object explanation) {
-        for (Object finding : Fields.items(explanation)) {
-            if (Fields.flagOrFalse(finding, "blocking")) {
-                add(Json.text(finding, "reason"), Json.text(finding, "next_step"));
+    void addAll(List<Finding> explanation) {
+        for (Finding finding : explanation) {
+            if (finding.blocks()) {
+                add(finding.reason(), finding.nextStep());
             }
         }
     }

@@ -27,14 +27,17 @@ final class RecoveryChecks {
      * Reports nothing once the GC hold has ended, because PD cannot tell when the steps are done.
      */
     void run() {
-        Object hold = cluster.find("the hold of the GC safe point", "gc/hold");
+        GcApi.Hold hold = cluster.find("the hold of the GC safe point", GcApi.HOLD).orElse(null);
+if (hold == null || hold.keyspaces() == null) {
+return;
+}
         List<String> keyspaces =
-                Fields.listOrEmpty(hold, "keyspaces").stream().map(String::valueOf).toList();
+                hold.keyspaces().stream().map(String::valueOf).toList();
         if (keyspaces.contains(Long.toString(GcStates.NO_KEYSPACE))) {
             report.warning(
                     CHECK,
                     "PD was recovered at "
-                            + Json.text(hold, "since")
+                            + hold.since()
                             + ", and may lack changes that TiKV and TiDB remember",
                     "restart the stores whose address or labels PD has lost,"
                             + " and repeat lost changes in TiDB with ALTER RESOURCE"

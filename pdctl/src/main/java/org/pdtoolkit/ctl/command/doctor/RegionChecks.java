@@ -157,7 +157,7 @@ final class RegionChecks {
     }
 
     private RegionSample check(String kind) {
-        return RegionSample.read(cluster.client(), "regions/check/" + kind);
+        return RegionSample.read(cluster.client(), kind);
     }
 
     /** Returns the regions that break a rule, if the server can find them. */
@@ -189,7 +189,7 @@ final class RegionChecks {
     }
 
     private int operators() {
-        return Fields.items(cluster.get("the operators", "operators")).size();
+        return cluster.get("the operators", SchedulingApi.OPERATORS).size();
     }
 
     private void explain(String finding, RegionRepairs repairs, List<Long> worstFirst) {
@@ -200,7 +200,7 @@ final class RegionChecks {
             obstacles.addAll(
                     cluster.find(
                             "the explanation of a region",
-                            "explain/region/" + Long.toUnsignedString(region)));
+                            SchedulingApi.EXPLAIN_REGION.at(region)).orElse(List.of()));
         }
         int live = stores.tikvIn(StoreLiveness.State.LIVE).size();
         if (!obstacles.isEmpty()) {
@@ -265,7 +265,7 @@ final class RegionChecks {
     }
 
     private List<?> readHoles() {
-        return Fields.items(cluster.get("the range holes", "regions/range-holes"));
+        return cluster.get("the range holes", RegionApi.HOLES);
     }
 
     private void holes() {
@@ -361,10 +361,7 @@ final class RegionChecks {
                             + ", so new regions and peers may repeat ids",
                     "raise the allocator at once, well above "
                             + highest
-                            + ": under "
-                            + API
-                            + "admin, POST cluster/markers/snapshot-recovering, POST"
-                            + " {\"id\":\"N\"} to base-alloc-id, and DELETE the marker");
+                            + ": " + AdminApi.SET_MARKER.at("snapshot-recovering") + ", " + AdminApi.SET_BASE_ID + " with {\"id\":\"N\"}, and DELETE the marker");
         } else {
             report.ok(IDS, "new ids are above those of the stores and the newest regions");
         }
@@ -380,8 +377,8 @@ final class RegionChecks {
             return List.of(new BigDecimal(highest).longValue());
         }
         List<Long> ids = new ArrayList<>();
-        for (String path : List.of("regions/version?limit=64", "regions/confver?limit=64")) {
-            String body = cluster.client().get("get the newest regions", API + path).body();
+        for (String measure : List.of("version", "confver")) {
+            String body = cluster.client().call("get the newest regions", RegionApi.TOP.at(measure).query("limit=64")).body();
             for (Region region : RegionScan.list(body)) {
                 ids.add(region.id());
                 region.peers().forEach(peer -> ids.add(peer.id()));

@@ -25,34 +25,19 @@ record RegionSample(long count, List<Long> ids) {
      * Reads an endpoint under {@link org.pdtoolkit.ctl.client.PdClient#API}. PD writes the count
      * before the regions.
      */
-    static RegionSample read(PdClient client, String path) {
-        return read(client, path, IDS_MAX);
+    static RegionSample read(PdClient client, String check) {
+        return read(client, check, IDS_MAX);
     }
 
-    static RegionSample read(PdClient client, String path, int idsMax) {
+    static RegionSample read(PdClient client, String check, int idsMax) {
         RegionSample[] sample = new RegionSample[1];
-        client.read("check the regions", API + path, body -> sample[0] = parse(body, idsMax));
+        client.read("check the regions", RegionApi.CHECK.at(check), body -> sample[0] = parse(body, idsMax));
         return sample[0];
     }
 
     private static RegionSample parse(InputStream body, int idsMax) throws IOException {
-        long count = -1;
-        List<Long> ids = new ArrayList<>();
-        try (JsonParser parser = new JsonFactory().createParser(body)) {
-            while (ids.size() < idsMax && parser.nextToken() != null) {
-                if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT) {
-                    int depth = parser.getParsingContext().getNestingDepth();
-                    if (depth == 1 && "count".equals(parser.currentName())) {
-                        count = parser.getLongValue();
-                    } else if (depth == 3 && "id".equals(parser.currentName())) {
-                        ids.add(parser.getBigIntegerValue().longValue());
-                    }
-                }
-            }
-        }
-        if (count < 0) {
-            throw Fields.missing("count");
-        }
-        return new RegionSample(count, ids);
-    }
+List<Long> ids = new ArrayList<>();
+long count = RegionApi.stream(body, in -> ids.add(ApiJson.read(RegionApi.RegionInfo.class, in).id()) && ids.size() < idsMax).count();
+return new RegionSample(count, ids);
+}
 }

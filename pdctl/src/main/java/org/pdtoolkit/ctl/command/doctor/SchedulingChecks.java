@@ -52,12 +52,12 @@ final class SchedulingChecks {
         if (temporary.failure() != null) {
             report.notChecked(CHECK, temporary.failure());
         }
-        boolean rules = ClusterConfig.placementRulesEnabled(cluster.replication());
+        boolean rules = cluster.replication().enablePlacementRules();
         SchedulingBlock.inSettings(cluster.schedule(), temporary, rules).stream()
                 // Unsafe recovery halts scheduling on purpose, and ends the halt by itself.
                 .filter(block -> !recovering || !block.name().equals("halt-scheduling"))
                 .forEach(block -> warn(block, "restore the default of " + block.name()));
-        if (ratesApply()) {
+        if (cluster.schedule().limitsRates()) {
             storeLimits("add-peer");
             storeLimits("remove-peer");
         }
@@ -71,10 +71,7 @@ final class SchedulingChecks {
                                             + table
                                             + " in SQL (ALTER TABLE ... ATTRIBUTES)")
                             .orElse(
-                                    "delete the rule with DELETE "
-                                            + API
-                                            + "config/region-label/rule/"
-                                            + ApiCommands.segment(pause.name())));
+                                    "delete the rule with " + RuleApi.DELETE_LABEL_RULE.at(pause.name())));
         }
         report.okIfSilent(CHECK, "nothing is halted, paused or limited to 0");
         if (scaleOut != null && !balancingBlocked && !recovering) {
@@ -92,14 +89,11 @@ final class SchedulingChecks {
             return null;
         }
         long empty = StoreBalance.emptyRegions(cluster.client());
-        Object limits = ratesApply() ? cluster.cached("the store limits", "stores/limit") : null;
+        Object limits = cluster.schedule().limitsRates() ? cluster.cached("the store limits", StoreApi.LIMITS) : null;
         return balance.unfinished(empty) ? new ScaleOut(balance.shares(empty), limits) : null;
     }
 
-    /** Version 2 of the store limit ignores the rates. */
-    private boolean ratesApply() {
-        return !Json.text(cluster.schedule(), "store-limit-version").equals("v2");
-    }
+
 
     /** Reports a block. {@code remedy} is the step if the block does not expire. */
     private void warn(SchedulingBlock block, String remedy) {
@@ -120,13 +114,8 @@ final class SchedulingChecks {
     }
 
     private boolean unsafeRecovery() {
-        Object stages =
-                cluster.find(
-                        "the state of unsafe recovery", "admin/unsafe/remove-failed-stores/show");
-        String last =
-                stages instanceof List<?> list && !list.isEmpty()
-                        ? Json.text(list.getLast(), "info")
-                        : "";
+        List<AdminApi.RecoveryStage> stages = cluster.find("the state of unsafe recovery", AdminApi.RECOVERY).orElse(List.of());
+String last = stages.isEmpty() ? "" : stages.getLast().info();
         boolean running = last.startsWith("Unsafe recovery enters");
         if (running) {
             report.warning(
@@ -141,14 +130,10 @@ final class SchedulingChecks {
     private void storeLimits(String type) {
         List<Long> unlimited = new ArrayList<>();
         List<Long> tiny = new ArrayList<>();
-        if (cluster.cached("the store limits", "stores/limit") instanceof Map<?, ?> limits) {
-            limits.forEach((store, limit) -> {
-                double rate = Fields.decimalOr(limit, type, RATE_MIN);
+        cluster.cached("the store limits", StoreApi.LIMITS).forEach((store, limit) -> {
+                double rate = limit.rate(type);
                 if (rate < RATE_MIN) {
-                    (rate == 0 ? unlimited : tiny).add(Long.parseUnsignedLong(store.toString()));
-                }
-            });
-        }
+                    (rate == 0 ? unlimited : tiny).add(Long.parseUnsignedLong(store)); } });
         storeLimit(type, unlimited, "is 0, which PD reads as no limit at all");
         storeLimit(type, tiny, "is below 1 per minute, which all but stops repairs and drains");
     }
@@ -174,23 +159,23 @@ final class SchedulingChecks {
     }
 
     private void schedulers() {
-        List<?> names = Fields.items(cluster.cached("the schedulers", "schedulers"));
+        List<String> names = cluster.cached("the schedulers", SchedulingApi.SCHEDULERS);
         SchedulingBlock.missingSchedulers(names).forEach(block -> warn(block, "add the scheduler"));
         if (!names.contains(LeaderRejection.SCHEDULER)
-                && LeaderRejection.isSet(cluster.find("the settings", "config"))) {
+                && cluster.find("the settings", ConfigApi.ALL).filter(LeaderRejection::isSet).isPresent()) {
             report.warning(
                     CHECK,
                     LeaderRejection.WITHOUT_SCHEDULER,
                     "add the scheduler",
                     commands.pdctl("scheduler add", LeaderRejection.SCHEDULER));
         }
-        for (Object name : names) {
-            if (name.toString().startsWith("shuffle-") || name.toString().startsWith("random-")) {
+        for (String name : names) {
+            if (name.startsWith("shuffle-") || name.startsWith("random-")) {
                 report.warning(
                         CHECK,
                         name + " is running, which schedules at random and is meant for tests",
                         "remove the scheduler",
-                        commands.pdctl("scheduler remove", name.toString()));
+                        commands.pdctl("scheduler remove", name));
             }
         }
     }

@@ -210,7 +210,7 @@ final class StorageChecks {
         try {
             return List.of(
                     cluster.client()
-                            .getLocal("get the alarms", "/health?serializable=true")
+                            .callLocal("get the alarms", EtcdApi.HEALTH.query("serializable=true"))
                             .body());
         } catch (CtlException e) {
             if (ALARM.matcher(e.serverMessage()).find()) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,7 +26,7 @@ final class StoreChecks {
     private static final String GC = "gc";
     static final String SPACE = "space";
     private static final String SCALE_IN = "scale-in";
-    private static final double DEFAULT_LOW_SPACE_RATIO = 0.8;
+
 
     /** More silent stores than this get one step together, instead of a command each. */
     private static final int DELETIONS_MAX = 5;
@@ -85,26 +86,20 @@ final class StoreChecks {
     }
 
     private void unregistered() {
-        UnregisteredStores unregistered =
-                UnregisteredStores.of(cluster.find("the stores", "stores?unregistered"));
-        if (!unregistered.ids().isEmpty()) {
-            report.failed(STORES, unregistered.finding(), UnregisteredStores.RESTART);
-        }
+        cluster.find("the stores", UnregisteredStores.ROUTE).map(UnregisteredStores::of).filter(unregistered -> !unregistered.ids().isEmpty()).ifPresent(found -> report.failed(STORES, found.finding(), UnregisteredStores.RESTART));
     }
 
     private void gcHold() {
-        Object hold = cluster.find("the hold of the GC safe point", "gc/hold");
-        if (hold == null || !Fields.flag(hold, "held")) {
+        GcApi.Hold hold = cluster.find("the hold of the GC safe point", GcApi.HOLD).orElse(null);
+        if (hold == null || !hold.held()) {
             return;
         }
         List<Long> running =
-                Fields.listOrEmpty(hold, "stores_not_restarted").stream()
-                        .map(id -> Long.parseUnsignedLong(id.toString()))
-                        .toList();
+                Objects.requireNonNullElse(hold.storesNotRestarted(), List.of());
         report.warning(
                 GC,
                 "PD has withheld the GC safe point from the stores since its recovery at "
-                        + Json.text(hold, "since")
+                        + hold.since()
                         + ", because the stored value may be below theirs; they collect no new"
                         + " garbage",
                 "wait until GC advances the safe point past that time: with TiDB, about"
@@ -228,7 +223,7 @@ final class StoreChecks {
 
     private void space() {
         double ratio =
-                Fields.decimalOr(cluster.schedule(), "low-space-ratio", DEFAULT_LOW_SPACE_RATIO);
+                cluster.schedule().lowSpaceRatio();
         List<Long> low = new ArrayList<>();
         List<Long> full = new ArrayList<>();
         double most = -1;
@@ -273,13 +268,10 @@ final class StoreChecks {
     private void removal(long id) {
         String name = Long.toUnsignedString(id);
         String left = Words.count(stores.get(id).regionCount(), "region") + " left";
-        Object explanation = cluster.find("the explanation of a store", "explain/store/" + name);
+        List<Finding> explanation = cluster.find("the explanation of a store", SchedulingApi.EXPLAIN_STORE.at(id)).orElse(List.of());
         Obstacles obstacles = new Obstacles();
         obstacles.addAll(explanation);
-        Set<String> causes = new HashSet<>();
-        for (Object finding : Fields.items(explanation)) {
-            causes.add(Json.text(finding, "cause"));
-        }
+        List<String> causes = explanation.stream().map(Finding::cause).toList();
         if (!obstacles.isEmpty()) {
             obstacles.warn(
                     report,
@@ -308,10 +300,6 @@ final class StoreChecks {
 
     /** Asks an original PD, which does not explain stores, whether the removal advances. */
     private boolean hasSpeed(String store) {
-        return Fields.decimalOr(
-                        cluster.find("the progress", "stores/progress?id=" + store),
-                        "current_speed",
-                        0)
-                > 0;
+        return cluster.find("the progress", StoreApi.PROGRESS.query("id=" + store)).filter(progress -> progress.currentSpeed() > 0).isPresent();
     }
 }

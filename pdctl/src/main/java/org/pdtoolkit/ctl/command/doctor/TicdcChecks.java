@@ -4,7 +4,7 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.model.SafePoints.Service;
+import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /**
@@ -24,11 +24,11 @@ final class TicdcChecks {
         this.report = report;
     }
 
-    void run(List<Service> services) {
+    void run(List<ServiceSafePoint> services) {
         List<String> ids =
                 services.stream()
                         .filter(service -> service.ttlSeconds(cluster.connection().now()) > 0)
-                        .map(Service::id)
+                        .map(ServiceSafePoint::id)
                         .filter(id -> !GcHolders.ticdcCluster(id).isEmpty())
                         .toList();
         if (ids.isEmpty()) {

@@ -28,12 +28,10 @@ final class TiflashChecks {
                         .toList();
         List<Long> dead = all.stream().filter(id -> stores.dead(id) || stores.stopped(id)).toList();
 
-        String path = "config/rules" + (cluster.connection().isOffline() ? "" : "/group/tiflash");
-        boolean ruled = ClusterConfig.placementRulesEnabled(cluster.replication());
+        Route<List<RuleApi.PlacementRule>> route = cluster.connection().isOffline() ? RuleApi.RULES : RuleApi.RULES_OF_GROUP.at("tiflash");
+        boolean ruled = cluster.replication().enablePlacementRules();
         List<Rule> rules =
-                Fields.items(ruled ? cluster.find("the placement rules", path) : null).stream()
-                        .map(rule -> RuleJson.input("", rule).stored())
-                        .toList();
+                ruled ? cluster.find("the placement rules", route).orElse(List.of()).stream().map(rule -> rule.input().stored()).toList() : List.of();
         TiflashLosses losses = new TiflashLosses(rules, all, dead);
         RegionScan.onStores(cluster.client(), losses.storesToScan(), losses::add);
         if (!losses.tables().isEmpty()) {
@@ -52,7 +50,7 @@ final class TiflashChecks {
         for (String check :
                 rules.isEmpty() ? List.<String>of() : List.of("miss-peer", "down-peer")) {
             lists.read(
-                    PdClient.API + "regions/check/" + check,
+                    RegionApi.CHECK.at(check),
                     region -> {
                         losses.add(region);
                         return false;

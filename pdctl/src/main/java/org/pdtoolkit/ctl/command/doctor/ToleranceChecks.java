@@ -182,33 +182,32 @@ final class ToleranceChecks {
     }
 
     private List<String> locationLabels() {
-        String keys = lower(Json.text(cluster.replication(), "location-labels"));
-        return keys.isEmpty() ? List.of() : List.of(keys.split(",", -1));
+        return cluster.replication().locationKeys().stream().map(ToleranceChecks::lower).toList();
     }
 
     /** Returns the labels by which the settings or any rule separate replicas. */
     private Set<String> isolatingLabels() {
         Set<String> keys = new TreeSet<>(locationLabels());
-        for (Object rule : rules()) {
-            Fields.listOrEmpty(rule, "location_labels")
-                    .forEach(key -> keys.add(lower(key.toString())));
+        for (RuleApi.PlacementRule rule : rules()) {
+            rule.locationLabels()
+                    .forEach(key -> keys.add(lower(key)));
         }
         return keys;
     }
 
     private Set<String> constrainedLabels() {
         Set<String> keys = new TreeSet<>();
-        for (Object rule : rules()) {
-            Fields.listOrEmpty(rule, "label_constraints")
-                    .forEach(c -> keys.add(lower(Json.text(c, "key"))));
+        for (RuleApi.PlacementRule rule : rules()) {
+            rule.labelConstraints()
+                    .forEach(c -> keys.add(lower(c.key())));
         }
         return keys;
     }
 
-    private List<?> rules() {
-        boolean enabled = ClusterConfig.placementRulesEnabled(cluster.replication());
+    private List<RuleApi.PlacementRule> rules() {
+        boolean enabled = cluster.replication().enablePlacementRules();
         return enabled
-                ? Fields.items(cluster.cached("the placement rules", "config/rules"))
+                ? cluster.cached("the placement rules", RuleApi.RULES)
                 : List.of();
     }
 

@@ -1,5 +1,8 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import org.pdtoolkit.api.RaftApi.Peers;
+import org.pdtoolkit.api.RaftApi.FailingCalls;
+import org.pdtoolkit.api.RaftApi;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.util.ArrayList;
@@ -10,9 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.FailingCalls;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * Checks that the URLs in the member list are those that the members are configured with. A wrong
@@ -43,23 +44,23 @@ final class UrlChecks {
 
     /** Needs no quorum, and finds a moved member also if only its peers hear from it. */
     private void peerUrls() {
-        List<PeerView> views = new ArrayList<>();
-        for (ClusterView.Reply<Optional<PeerView>> reply :
-                cluster.askEach(PeerView::read).values()) {
+        List<Peers> views = new ArrayList<>();
+        for (ClusterView.Reply<Optional<Peers>> reply :
+                cluster.askEach(Peers::read).values()) {
             if (reply.failure() == null) {
                 reply.value().ifPresent(views::add);
             } else if (cluster.hasLeader()) {
                 report.notChecked(CHECK, reply.failure());
             }
         }
-        Map<String, PeerView.Peer> moved = new TreeMap<>();
-        for (PeerView view : views) {
+        Map<String, RaftApi.PeerLink> moved = new TreeMap<>();
+        for (Peers view : views) {
             view.peers().stream()
                     .filter(peer -> !peer.configuredUrls().isEmpty())
                     .filter(peer -> !peer.isStoredAs(peer.configuredUrls()))
                     .forEach(peer -> moved.putIfAbsent(peer.label(), peer));
         }
-        for (PeerView.Peer peer : moved.values()) {
+        for (RaftApi.PeerLink peer : moved.values()) {
             String configured = String.join(",", peer.configuredUrls());
             boolean single = moved.size() == 1 && cluster.hasLeader() && !peer.name().isEmpty();
             report.warning(
@@ -104,7 +105,7 @@ final class UrlChecks {
     }
 
     private void clientUrls() {
-        cluster.askEach(client -> client.getLocal("get the configuration", API + "config").body())
+        cluster.askEach(client -> client.getLocal("get the configuration", ConfigApi.ALL))
                 .forEach(this::checkMember);
         List<String> local = new ArrayList<>();
         int started = 0;
@@ -134,14 +135,14 @@ final class UrlChecks {
     }
 
     /** Compares a member list entry with the configuration of the server at its URL. */
-    private void checkMember(MemberStates.Member member, ClusterView.Reply<String> reply) {
+    private void checkMember(MemberStates.Member member, ClusterView.Reply<ConfigApi.Config> reply) {
         if (reply.failure() != null) {
             report.notChecked(CHECK, reply.failure());
             return;
         }
-        Object config = Json.parse(reply.value());
-        String name = Json.text(config, "name");
-        String advertised = Json.text(config, "advertise-client-urls");
+        ConfigApi.Config config = reply.value();
+        String name = config.name();
+        String advertised = config.advertiseClientUrls();
         String listed = String.join(",", member.clientUrls());
         if (!name.isEmpty() && !name.equals(member.name())) {
             wrong.add(name + " responds at " + listed + ", the address of " + member.name());

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.gc;
 
+import org.pdtoolkit.api.GcApi.SafePoints;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,7 +15,6 @@ import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.render.View;
 
 /** The {@code min-resolved-ts} and {@code service-gc-safepoint} commands. */
@@ -26,7 +26,7 @@ public final class GcCommand {
                         "min-resolved-ts",
                         "Shows the min resolved TS of all stores.",
                         "get the min resolved TS",
-                        "/pd/api/v1/min-resolved-ts")
+                        GcApi.MIN_RESOLVED_TS)
                 .collected()
                 .example("pdctl min-resolved-ts");
     }
@@ -53,31 +53,18 @@ public final class GcCommand {
     }
 
     private static void show(Invocation call) {
-        Object page = call.client().json("get the safe points", SafePoints.PATH);
-        if (!(page instanceof Map<?, ?> all)) {
-            call.show(View.body(Json.pretty(page)));
-            return;
-        }
-        List<Object> services = new ArrayList<>(Json.list(page, SafePoints.SERVICES));
-        services.sort(
-                Comparator.comparing(each -> new BigInteger("0" + Json.text(each, "safe_point"))));
-        Map<Object, Object> shown = new LinkedHashMap<>(all);
-        shown.replace(SafePoints.SERVICES, services);
-        call.show(
-                new TabularResponse(
-                        Json.pretty(shown),
-                        tree ->
-                                new GcTables(call)
-                                        .services(SafePoints.of(tree), call.client().now())));
-    }
+SafePoints all = call.client().get("get the safe points", GcApi.SAFE_POINTS);
+SafePoints shown = new SafePoints(all.serviceGcSafePoints().stream().sorted(Comparator.comparing(GcApi.ServiceSafePoint::safePoint, Long::compareUnsigned)).toList(), all.minServiceGcSafePoint(), all.gcSafePoint(), all.gcSafePointHeld());
+call.show(new TabularResponse(Json.pretty(shown), tree -> new GcTables(call).services(shown, call.client().now())));
+}
 
     private static void deleteSafePoint(Invocation call) {
-        String path = SafePoints.PATH + "/" + ApiCommands.segment(call.argument(0));
+        
         Confirmation.ask(
                 call,
                 "GC may permanently delete old versions that " + call.argument(0) + " still needs",
                 call.argument(0));
-        Response answer = call.client().delete("delete the safe point", path);
+        Response answer = call.client().call("delete the safe point", GcApi.DELETE_SAFE_POINT.at(call.argument(0)));
         call.show(WriteResults.withMessage(answer.message(), answer.body().strip() + "\n"));
     }
 }

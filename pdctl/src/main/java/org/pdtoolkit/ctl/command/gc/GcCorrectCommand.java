@@ -8,7 +8,7 @@ import org.pdtoolkit.ctl.client.Response;
 
 /** {@code gc-state correct}: corrects the stored values that are ahead of the timestamps. */
 final class GcCorrectCommand {
-    private static final String PATH = "/pd/api/v1/gc/future-timestamps";
+
 
     private GcCorrectCommand() {}
 
@@ -33,8 +33,8 @@ final class GcCorrectCommand {
     private static void correct(Invocation call) {
         Confirmation.ask(
                 call, "safe points that are ahead of the timestamps will go back", "correct");
-        String path = PATH + (call.flag("--force") ? "?force=true" : "");
-        Response response = call.client().delete("correct the stored timestamps", path);
+        Route<?> route = GcApi.CORRECT_TIMESTAMPS.query(call.flag("--force") ? "force=true" : "");
+        Response response = call.client().call("correct the stored timestamps", route);
         call.show(WriteResults.withMessage(response.message(), response.body().strip() + "\n"));
     }
 }

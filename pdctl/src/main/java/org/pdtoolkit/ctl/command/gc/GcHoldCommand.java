@@ -9,7 +9,7 @@ import org.pdtoolkit.ctl.client.Response;
 
 /** {@code gc-state hold}: shows and ends the hold of the GC safe point after a recovery. */
 final class GcHoldCommand {
-    private static final String PATH = "/pd/api/v1/gc/hold";
+
 
     private GcHoldCommand() {}
 
@@ -18,7 +18,7 @@ final class GcHoldCommand {
                         "hold",
                         "Shows whether the GC safe point is withheld from the stores.",
                         "get the hold of the GC safe point",
-                        PATH)
+                        GcApi.HOLD)
                 .collected()
                 .schema("gc-state hold")
                 .about(
@@ -53,8 +53,8 @@ final class GcHoldCommand {
     private static void release(Invocation call) {
         Confirmation.ask(
                 call, "a running store that has seen a later GC safe point will panic", "release");
-        String path = PATH + (call.flag("--force") ? "?force=true" : "");
-        Response response = call.client().delete("release the GC safe point", path);
+        Route<?> route = GcApi.END_HOLD.query(call.flag("--force") ? "force=true" : "");
+        Response response = call.client().call("release the GC safe point", route);
         call.show(WriteResults.withMessage(response.message(), response.body().strip() + "\n"));
     }
 }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.gc;
 
+import org.pdtoolkit.api.GcApi.SafePoints;
+import org.pdtoolkit.api.GcApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -7,7 +9,6 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.model.GcStates;
-import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
@@ -37,9 +38,9 @@ final class GcTables {
     /** Returns the table for the response of {@code gc/safepoint}. */
     Table services(SafePoints points, Instant now) {
         List<List<String>> rows = new ArrayList<>();
-        String held = points.held() ? "withheld" : "";
-        rows.add(List.of("(GC safe point)", time(points.gc()), age(points.gc(), now), "", held));
-        for (SafePoints.Service one : points.services()) {
+        String held = points.gcSafePointHeld() ? "withheld" : "";
+        rows.add(List.of("(GC safe point)", time(points.gcSafePoint()), age(points.gcSafePoint(), now), "", held));
+        for (GcApi.ServiceSafePoint one : points.serviceGcSafePoints()) {
             long ttl = one.ttlSeconds(now);
             String note =
                     one.id().equals(SafePoints.WORKER) ? "" : note(one.ts(), ttl, points.worker());

@@ -21,7 +21,7 @@ import org.pdtoolkit.ctl.render.View;
 
 /** {@code keyspace}: manages keyspaces, the isolated key ranges of tenants. */
 public final class KeyspaceCommand {
-    private static final String KEYSPACES = "/pd/api/v2/keyspaces";
+
     private static final String GET = "get the keyspace";
     private static final String REFRESH = "--force_refresh_group_id";
     private static final String UPDATE = "pdctl keyspace update-config ks1 --update a=1,b=2";
@@ -112,26 +112,24 @@ public final class KeyspaceCommand {
         return CommandNode.group(name, summary).with(flags.on(id)).with(flags.on(named));
     }
 
-    private static String path(String name) {
-        return KEYSPACES + "/" + ApiCommands.segment(name);
-    }
+
 
     private static void show(Invocation call, boolean named) {
         String word = call.argument(0);
         if (named) {
             boolean refresh = "true".equals(call.option(REFRESH));
             ApiCommands.show(
-                    call, GET, path(word) + (refresh ? "?force_refresh_group_id=true" : ""));
+                    call, GET, KeyspaceApi.BY_NAME.at(word).query(refresh ? "force_refresh_group_id=true" : ""));
         } else {
             int id = KeyspaceKeys.id(word, "pdctl keyspace show id 1");
-            ApiCommands.show(call, GET, KEYSPACES + "/id/" + id);
+            ApiCommands.show(call, GET, KeyspaceApi.BY_ID.at(id));
         }
     }
 
     private static void range(Invocation call, boolean named) {
         String id = call.argument(0);
         if (named) {
-            id = Json.text(call.client().json(GET, path(id)), "id");
+            id = Long.toString(call.client().get(GET, KeyspaceApi.BY_NAME.at(id)).id());
         }
         KeyspaceKeys keys =
                 KeyspaceKeys.of(
@@ -147,7 +145,7 @@ public final class KeyspaceCommand {
         body.put("name", call.argument(0));
         body.put("config", pairs(call, "--config"));
         PdClient client = call.client(SPLIT_WAIT);
-        ApiCommands.show(call, client.post("create the keyspace", KEYSPACES, Json.compact(body)));
+        ApiCommands.show(call, client.call("create the keyspace", KeyspaceApi.CREATE, body));
     }
 
     /** Returns the values of a flag that may be comma-separated or repeated. */
@@ -208,7 +206,7 @@ public final class KeyspaceCommand {
         if (!conditions.isEmpty()) {
             body.put("preconditions", conditions);
         }
-        send(call, "update the keyspace", "PATCH", "/config", body);
+        send(call, "update the keyspace", KeyspaceApi.SET_CONFIG, body);
     }
 
     private static void state(Invocation call) {
@@ -227,26 +225,22 @@ public final class KeyspaceCommand {
                             + state,
                     call.argument(0));
         }
-        send(call, "change the keyspace's state", "PUT", "/state", Map.of("state", state));
+        send(call, "change the keyspace's state", KeyspaceApi.SET_STATE, Map.of("state", state));
     }
 
     private static void send(
-            Invocation call, String what, String method, String part, Map<String, ?> body) {
-        String path = path(call.argument(0)) + part;
-        ApiCommands.show(call, new Request(what, method, path, Json.compact(body)));
+            Invocation call, String what, Route<?> route, Map<String, ?> body) {
+        ApiCommands.show(call, call.client().call(what, route.at(call.argument(0)), body));
     }
 
     private static void list(Invocation call) {
-        StringBuilder path = new StringBuilder(KEYSPACES);
-        char separator = '?';
+        Route<?> route = KeyspaceApi.KEYSPACES;
         for (String name : List.of("limit", "page_token")) {
             String value = call.option("--" + name);
             if (value != null) {
-                path.append(separator).append(name).append('=');
-                path.append(ApiCommands.segment(value));
-                separator = '&';
+                route = route.query(name + "=" + Route.encode(value));
             }
         }
-        ApiCommands.show(call, "list the keyspaces", path.toString());
+        ApiCommands.show(call, "list the keyspaces", route);
     }
 }

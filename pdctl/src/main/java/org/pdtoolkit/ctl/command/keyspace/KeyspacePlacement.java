@@ -18,7 +18,7 @@ import org.pdtoolkit.ctl.keys.KeyspaceKeys;
  * given labels.
  */
 final class KeyspacePlacement {
-    private static final String BUNDLES = ApiCommands.CONFIG + "/placement-rule";
+
     private static final String EXAMPLE = "pdctl keyspace set-placement 1 zone=z1";
     private static final int RANK = 100;
     private static final int REPLICAS = 3;
@@ -51,7 +51,7 @@ final class KeyspacePlacement {
     private static void set(Invocation call) {
         int id = KeyspaceKeys.id(call.argument(0), EXAMPLE);
         List<String> labels = call.arguments().subList(1, call.arguments().size());
-        List<Object> constraints = new ArrayList<>();
+        List<RuleApi.Constraint> constraints = new ArrayList<>();
         for (String label : labels) {
             int at = label.indexOf('=');
             if (at < 1 || at == label.length() - 1) {
@@ -59,31 +59,13 @@ final class KeyspacePlacement {
                         "'" + label + "' is not a valid label; expected KEY=VALUE",
                         "for example: " + EXAMPLE);
             }
-            Map<String, Object> constraint = new LinkedHashMap<>();
-            constraint.put("key", label.substring(0, at));
-            constraint.put("op", "in");
-            constraint.put("values", List.of(label.substring(at + 1)));
-            constraints.add(constraint);
+            constraints.add(new RuleApi.Constraint(label.substring(0, at), "in", List.of(label.substring(at + 1))));
         }
         boolean raw = call.flag("--raw");
         KeyspaceKeys keys = KeyspaceKeys.of(id, raw);
         String group = "keyspace-" + id;
-        Map<String, Object> rule = new LinkedHashMap<>();
-        rule.put("group_id", group);
-        rule.put("id", group + "-rule-" + (raw ? "raw" : "txn"));
-        rule.put("start_key", keys.start());
-        rule.put("end_key", keys.end());
-        rule.put("role", "voter");
-        rule.put("is_witness", false);
-        rule.put("count", REPLICAS);
-        rule.put("label_constraints", constraints);
-        Map<String, Object> bundle = new LinkedHashMap<>();
-        bundle.put("group_id", group);
-        bundle.put("group_index", RANK);
-        bundle.put("group_override", true);
-        bundle.put("rules", List.of(rule));
-        String path = BUNDLES + "?partial=true";
-        call.client().post("set the placement", path, Json.compact(List.of(bundle)));
+        RuleApi.PlacementRule rule = new RuleApi.PlacementRule(group, group + "-rule-" + (raw ? "raw" : "txn"), 0, false, keys.start(), keys.end(), "voter", false, REPLICAS, constraints, List.of(), "", 0, 0);
+call.client().call("set the placement", RuleApi.SET_BUNDLES.query("partial=true"), List.of(new RuleApi.Bundle(group, RANK, true, List.of(rule))));
         say(
                 call,
                 "Successfully set placement rules for keyspace "
@@ -98,7 +80,7 @@ final class KeyspacePlacement {
                 call,
                 "the placement rules of keyspace " + id + " will be deleted",
                 call.argument(0));
-        call.client().delete("revert the placement", BUNDLES + "/keyspace-" + id);
+        call.client().call("revert the placement", RuleApi.DELETE_BUNDLE.at("keyspace-" + id));
         say(call, "Successfully reverted placement rules for keyspace " + id);
     }
 

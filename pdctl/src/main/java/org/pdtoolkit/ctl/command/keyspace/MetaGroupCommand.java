@@ -14,7 +14,7 @@ import org.pdtoolkit.ctl.client.Request;
 
 /** {@code meta-service-group}: manages the external services that store keyspace metadata. */
 public final class MetaGroupCommand {
-    private static final String GROUPS = "/pd/api/v2/meta-service-groups";
+
     private static final String UPSERT =
             "pdctl meta-service-group upsert -g g1=10.0.0.1:2379,10.0.0.2:2379";
 
@@ -28,8 +28,7 @@ public final class MetaGroupCommand {
                         ApiCommands.node(
                                         "list",
                                         "Lists the groups.",
-                                        "list the meta-service groups",
-                                        GROUPS)
+                                        "list the meta-service groups", KeyspaceApi.META_GROUPS)
                                 .collected()
                                 .example("pdctl meta-service-group list"))
                 .with(
@@ -88,7 +87,7 @@ public final class MetaGroupCommand {
         if (groups.isEmpty()) {
             throw CtlException.usage("--group is required", "for example: " + UPSERT);
         }
-        patch(call, "update the meta-service groups", GROUPS, groups);
+        patch(call, "update the meta-service groups", KeyspaceApi.SET_META_GROUPS, groups);
     }
 
     private static void delete(Invocation call) {
@@ -96,7 +95,7 @@ public final class MetaGroupCommand {
         call.arguments().forEach(id -> groups.put(id, null));
         String ids = String.join(" ", call.arguments());
         Confirmation.ask(call, "these meta-service groups will be deleted: " + ids, ids);
-        patch(call, "delete the meta-service groups", GROUPS, groups);
+        patch(call, "delete the meta-service groups", KeyspaceApi.SET_META_GROUPS, groups);
     }
 
     private static void enable(Invocation call) {
@@ -120,11 +119,11 @@ public final class MetaGroupCommand {
         patch(
                 call,
                 "update the meta-service group",
-                GROUPS + "/" + ApiCommands.segment(call.argument(0)) + "/status",
+                KeyspaceApi.SET_META_GROUP_STATUS.at(call.argument(0)),
                 Map.of(name, value));
     }
 
-    private static void patch(Invocation call, String what, String path, Map<String, ?> body) {
-        ApiCommands.show(call, new Request(what, "PATCH", path, Json.compact(body)));
+    private static void patch(Invocation call, String what, Route<?> route, Map<String, ?> body) {
+        ApiCommands.show(call, call.client().call(what, route, body));
     }
 }

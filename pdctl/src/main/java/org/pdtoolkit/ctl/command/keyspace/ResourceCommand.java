@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.client.Json;
  * {@code resource-manager}: shows and changes the configuration of the resource group controller.
  */
 public final class ResourceCommand {
-    private static final String CONTROLLER = "/resource-manager/api/v1/config/controller";
+
 
     private ResourceCommand() {}
 
@@ -27,8 +27,7 @@ public final class ResourceCommand {
                                 ApiCommands.node(
                                                 "show",
                                                 "Shows the controller settings.",
-                                                "get the controller settings",
-                                                CONTROLLER)
+                                                "get the controller settings", ResourceApi.CONTROLLER)
                                         .collected()
                                         .example(words + "show"))
                         .with(
@@ -60,10 +59,7 @@ public final class ResourceCommand {
         String key = call.argument(0);
         Object value = Values.numberOrText(call.argument(1));
         call.client()
-                .post(
-                        "change the controller settings",
-                        CONTROLLER,
-                        Json.compact(Map.of(key, value)));
+                .call("change the controller settings", ResourceApi.SET_CONTROLLER, Map.of(key, value));
         call.success(Map.of("key", key, "value", value));
     }
 }

@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.ScaleOut;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
@@ -103,7 +103,7 @@ final class BalanceWait implements WaitCommand.Condition {
         if (!halts.isEmpty()) {
             return restart(now, halts.get(0).reason());
         }
-        Object schedule = get(client, "the settings", "config/schedule");
+        ConfigApi.Schedule schedule = client.get("get the settings", ConfigApi.SCHEDULE);
         StoreBalance balance = new StoreBalance(stores, schedule);
         if (!balance.sizesKnown()) {
             return restart(now, "PD has not received the sizes of the regions yet");
@@ -112,11 +112,11 @@ final class BalanceWait implements WaitCommand.Condition {
         if (operators == 0 && balance.regionsEven() && balance.leadersEven()) {
             return restart(now, repairs.whyNotRepaired(client));
         }
-        boolean limited = !Json.text(schedule, "store-limit-version").equals("v2");
+        boolean limited = schedule.limitsRates();
         ScaleOut scaleOut =
                 new ScaleOut(
                         balance.readRules(client).shares(0),
-                        limited ? get(client, "the store limits", "stores/limit") : null);
+                        limited ? client.get("get the store limits", StoreApi.LIMITS) : null);
         String head =
                 scaleOut.shares().get(0).missingMib() > scaleOut.shares().get(0).regionMib()
                         ? scaleOut.progress()
@@ -177,8 +177,8 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static long balanceOperators(PdClient client) {
-        return Fields.items(get(client, "the operators", "operators")).stream()
-                .filter(operator -> operator.toString().matches("(?s)\"?balance-(region|leader).*"))
+        return client.get("get the operators", SchedulingApi.OPERATORS).stream()
+                .filter(operator -> operator.matches("(?s)\"?balance-(region|leader).*"))
                 .count();
     }
 
@@ -200,7 +200,7 @@ final class BalanceWait implements WaitCommand.Condition {
                 new ArrayList<>(SchedulingStops.blocksInSettings(client, temporary));
         all.addAll(
                 SchedulingBlock.missingSchedulers(
-                        Fields.items(get(client, "the schedulers", "schedulers"))));
+                        client.get("get the schedulers", SchedulingApi.SCHEDULERS)));
         all.addAll(pauses);
         List<Finding> found = new ArrayList<>();
         if (!balance.regionsEven()) {
@@ -279,7 +279,7 @@ final class BalanceWait implements WaitCommand.Condition {
 
     /** Returns why the idle schedulers have not finished, or an empty string if they have. */
     private static String whyStalled(
-            PdClient client, StoreBalance balance, StoreLiveness stores, Object schedule) {
+            PdClient client, StoreBalance balance, StoreLiveness stores, ConfigApi.Schedule schedule) {
         long empty = StoreBalance.emptyRegions(client);
         ScaleOut left = new ScaleOut(balance.shares(empty), null);
         Share emptiest = left.shares().get(0);
@@ -289,12 +289,12 @@ final class BalanceWait implements WaitCommand.Condition {
         String id = Long.toUnsignedString(emptiest.store());
         double free = 1 - stores.get(emptiest.store()).usedShare();
         Finding cause;
-        if (free < 1 - Fields.decimalOr(schedule, "low-space-ratio", 1)) {
+        if (free < 1 - schedule.lowSpaceRatio()) {
             cause =
                     stuck(
                             "its disk usage is above low-space-ratio",
                             "free disk space on store " + id);
-        } else if (Fields.decimalOr(schedule, "tolerant-size-ratio", 0) > 0
+        } else if (schedule.tolerantSizeRatio() > 0
                 && !balance.unfinished(empty)) {
             cause =
                     stuck(
@@ -315,7 +315,5 @@ final class BalanceWait implements WaitCommand.Condition {
         return new Finding("balance", reason, "", "", true, step);
     }
 
-    private static Object get(PdClient client, String what, String path) {
-        return client.json("get " + what, API + path);
-    }
+
 }

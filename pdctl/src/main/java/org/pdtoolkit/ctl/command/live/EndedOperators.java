@@ -57,13 +57,7 @@ final class EndedOperators {
     }
 
     private List<String> read(PdClient client) {
-        List<String> all = new ArrayList<>();
-        try {
-            String path = OperatorRecords.PATH + (latest == 0 ? "" : "?from=" + latest);
-            Object tree = client.json("get the finished operators", path);
-            if (tree instanceof List<?> list) {
-                list.forEach(text -> all.add(String.valueOf(text)));
-            }
+        try { return client.get("get the finished operators", SchedulingApi.FINISHED_OPERATORS.query(latest == 0 ? "" : "from=" + latest));
         } catch (CtlException e) {
             // Treat two errors as "no finished operators": ErrOperatorNotFound, which PD returns
             // instead of an empty list, and a 404 from very old versions that lack the endpoint.
@@ -71,7 +65,6 @@ final class EndedOperators {
             if (!none && e.exit() != ExitCode.NOT_FOUND) {
                 throw e;
             }
-        }
-        return all;
+        return List.of(); }
     }
 }

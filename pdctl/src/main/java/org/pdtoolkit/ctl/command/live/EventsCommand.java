@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.live;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +17,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.text.TimeParser;
@@ -165,8 +165,7 @@ public final class EventsCommand {
         if (call.flag(FOLLOW)) {
             // Fetch only the member list and print the leader right away, because reading the full
             // cluster state can be slow on a busy PD.
-            String body = call.client().get("get the members", Members.PATH).body();
-            String leader = Members.parse(body).leader();
+            String leader = call.client().members().leader();
             Event current =
                     Event.of(
                             "leader",

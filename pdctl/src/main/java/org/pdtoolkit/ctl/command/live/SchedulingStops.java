@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation;
-import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
 import org.pdtoolkit.ctl.model.SchedulingPause;
@@ -56,7 +56,7 @@ final class SchedulingStops {
     }
 
     static List<SchedulingBlock> blocksInSettings(PdClient client, TemporarySettings temporary) {
-        Object schedule = client.json("get the settings", "/pd/api/v1/config/schedule");
+        ConfigApi.Schedule schedule = client.get("get the settings", ConfigApi.SCHEDULE);
         return SchedulingBlock.inSettings(schedule, temporary, true);
     }
 

@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation;
-import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.RegionRepairs;
@@ -152,10 +152,7 @@ final class SchedulingWaits {
     private static String timeLeft(PdClient client, String id) {
         try {
             double seconds =
-                    Fields.decimalOr(
-                            client.json("get the progress", API + "stores/progress?id=" + id),
-                            "left_seconds",
-                            0);
+                    client.get("get the progress", StoreApi.PROGRESS.query("id=" + id)).leftSeconds();
             return seconds > 0 && seconds < ESTIMATE_MAX.toSeconds()
                     ? ", about "
                             + Times.span(Duration.ofSeconds((long) Math.ceil(seconds)))
@@ -185,7 +182,7 @@ final class SchedulingWaits {
     }
 
     private String whyNotIdle(PdClient client) {
-        int busy = Fields.items(Json.parse(get(client, "operators"))).size();
+        int busy = client.get("get the operators", SchedulingApi.OPERATORS).size();
         return whyNotRepaired(client, busy);
     }
 
@@ -258,20 +255,20 @@ final class SchedulingWaits {
     /** Looks for repairs in the lists of pd-server. */
     private static String inLists(PdClient client, List<Finding> stops) {
         for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
-            Object page = Json.parse(get(client, "regions/check/" + kind));
-            long count = Fields.unsigned(page, "count");
+            RegionApi.Regions page = client.get("check the regions", RegionApi.CHECK.at(kind));
+long count = page.count();
             if (count > 0) {
-                List<?> regions = Fields.listOrEmpty(page, "regions");
+                List<RegionApi.RegionInfo> regions = page.regions();
                 return have(count)
                         + (kind.startsWith("e") ? " an " : " a ")
                         + kind
                         + describe(
                                 stops.isEmpty() && !regions.isEmpty()
-                                        ? why(client, Json.text(regions.get(0), "id"))
+                                        ? why(client, Long.toUnsignedString(regions.getFirst().id()))
                                         : stops);
             }
         }
-        return "REPLICATED".equals(Json.parse(get(client, "regions/replicated?startKey=&endKey=")))
+        return "REPLICATED".equals(client.get("check the regions", RegionApi.REPLICATED.query("startKey=&endKey=")))
                 ? ""
                 : "some regions do not satisfy their placement rules" + describe(stops);
     }
@@ -320,10 +317,7 @@ final class SchedulingWaits {
         return text.toString();
     }
 
-    private static String get(PdClient client, String path) {
-        String what = path.equals("operators") ? "get the operators" : "check the regions";
-        return client.get(what, API + path).body();
-    }
+
 
     private static String have(long regions) {
         return Words.count(regions, "region") + (regions == 1 ? " has" : " have");

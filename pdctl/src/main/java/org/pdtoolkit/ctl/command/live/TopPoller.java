@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.live;
 
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
@@ -25,7 +27,6 @@ import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
@@ -173,7 +174,7 @@ final class TopPoller {
 
     private List<MemberRow> members(ClusterState state) {
         List<MemberRow> rows = new ArrayList<>();
-        for (Members.Member member : state.members().members()) {
+        for (MemberApi.Member member : state.members().members()) {
             boolean healthy =
                     health.flatMap(all -> all.find(member.id()))
                             .map(MemberStates.Member::healthy)
@@ -203,7 +204,7 @@ final class TopPoller {
         }
         List<SchedulingBlock> blocks =
                 SchedulingStops.blocksInSettings(client, TemporarySettings.read(client));
-        for (Explanation.Finding stop : SchedulingStops.all(client, stores, blocks)) {
+        for (SchedulingApi.Finding stop : SchedulingStops.all(client, stores, blocks)) {
             alerts.add(new Alert(false, stop.reason()));
         }
         // The conditions above also stop every drain.
@@ -228,7 +229,7 @@ final class TopPoller {
         for (LeaderEvictions.Eviction each :
                 LeaderEvictions.read(
                         client,
-                        ClusterNames.schedulers(client),
+                        client.get("get the schedulers", SchedulingApi.SCHEDULERS),
                         name -> alerts.add(new Alert(false, name + ": evicted stores unknown")))) {
             evicted.add(each.store());
             byCause.computeIfAbsent(
@@ -305,7 +306,7 @@ final class TopPoller {
     }
 
     private double rate(ClusterState state) {
-        for (Members.Member member : state.members().members()) {
+        for (MemberApi.Member member : state.members().members()) {
             if (member.name().equals(state.members().leader()) && !member.clientUrls().isEmpty()) {
                 try {
                     return meter.rate(member.clientUrls());

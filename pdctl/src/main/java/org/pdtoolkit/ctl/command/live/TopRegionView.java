@@ -69,7 +69,7 @@ final class TopRegionView implements TopView {
     private static ExplanationView explanation(PdClient client, String id) {
         try {
             String body =
-                    client.get("explain the region", Explanation.PATH + "region/" + id).body();
+                    client.call("explain the region", SchedulingApi.EXPLAIN_REGION.at(id)).body();
             return ExplanationView.of(body);
         } catch (CtlException e) {
             throw e.is(Reason.MISSING_ROUTE)

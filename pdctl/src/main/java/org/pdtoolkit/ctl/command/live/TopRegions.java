@@ -99,7 +99,7 @@ record TopRegions(List<Row> rows, long total, long matching) {
         long[] counts = new long[2];
         client.read(
                 "get the regions of store " + store,
-                "/pd/api/v1/regions/store/" + store,
+                RegionApi.OF_STORE.at(store),
                 body -> {
                     // The client starts again on another member if a response breaks off.
                     first.clear();

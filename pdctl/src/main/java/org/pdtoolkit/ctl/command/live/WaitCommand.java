@@ -1,5 +1,9 @@
 package org.pdtoolkit.ctl.command.live;
 
+import org.pdtoolkit.api.RaftApi.Peers;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +18,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
-import org.pdtoolkit.ctl.model.PeerView;
 
 /** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
@@ -97,7 +99,7 @@ public final class WaitCommand {
         await(
                 call,
                 client -> {
-                    Members members = Members.read(client);
+                    Members members = client.members();
                     if (!members.names().contains(name)) {
                         return "there is no member named '" + name + "'";
                     }
@@ -118,14 +120,14 @@ public final class WaitCommand {
     }
 
     private static String whyNotReady(PdClient client, int expected, boolean caughtUp) {
-        Members members = Members.read(client);
+        Members members = client.members();
         if (members.leader().isEmpty()) {
             return noLeader(members);
         }
         if (members.names().size() < expected) {
             return members.names().size() + " of " + expected + " members have joined";
         }
-        for (PeerView.Peer peer : PeerView.read(client).map(PeerView::peers).orElse(List.of())) {
+        for (RaftApi.PeerLink peer : PeerLinks.of(client).map(Peers::members).orElse(List.of())) {
             if (peer.joining()) {
                 return peer.describeJoin();
             }
@@ -143,7 +145,7 @@ public final class WaitCommand {
             }
         }
         if (caughtUp) {
-            for (Members.Member member : members.members()) {
+            for (MemberApi.Member member : members.members()) {
                 String why = whyBehind(client, member);
                 if (!why.isEmpty()) {
                     return why;
@@ -154,12 +156,12 @@ public final class WaitCommand {
     }
 
     /** Calls the member's readiness probe, which makes a linearizable read on that member. */
-    private static String whyBehind(PdClient client, Members.Member member) {
+    private static String whyBehind(PdClient client, MemberApi.Member member) {
         try {
-            PdClient own = new PdClient(client.connection().withEndpoints(member.endpoints()));
-            own.getLocal("check " + member.name(), "/pd/api/v2/ready");
-            return PeerView.read(own).map(PeerView::peers).orElse(List.of()).stream()
-                    .filter(peer -> !peer.stable() && !peer.learner())
+            PdClient own = new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
+            own.callLocal("check " + member.name(), MemberApi.READY);
+            return PeerLinks.of(own).map(Peers::members).orElse(List.of()).stream()
+                    .filter(peer -> Boolean.FALSE.equals(peer.stable()) && !peer.isLearner())
                     .map(peer ->
                             member.name()
                                     + " has not been connected to "

@@ -9,7 +9,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Differences;
@@ -91,7 +90,7 @@ public final class WatchCommand {
             reconnector.route(reconnector.given());
         } else if (run % RUNS_PER_MEMBER_LIST == 0 || !reconnector.knowsMembers()) {
             PdClient client = new PdClient(reconnector.current().withTimeout(MEMBERS_TIMEOUT));
-            reconnector.learn(Cancellation.orElse(() -> Members.read(client), null));
+            reconnector.learn(Cancellation.orElse(() -> client.members(), null));
         }
     }
 

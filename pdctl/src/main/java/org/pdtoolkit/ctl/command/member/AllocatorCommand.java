@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,14 +17,13 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.GoDuration;
 
 /** {@code tso allocators}: shows and transfers the local TSO allocator of each datacentre. */
 final class AllocatorCommand {
-    private static final String LEADERS = "tso_allocator_leaders";
+
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
     private static final long POLL_MILLIS = 50;
 
@@ -54,38 +55,30 @@ final class AllocatorCommand {
     }
 
     private static void show(Invocation call) {
-        Object tree = members(call.client());
-        Object leaders = Json.field(tree, LEADERS);
-        if (leaders == null) {
+        Members members = call.client().members(); if (members.tsoAllocatorLeaders().isEmpty()) {
             call.note("there are no local TSO allocators: enable-local-tso is off");
         }
-        call.show(new AllocatorView(tree));
+        call.show(new AllocatorView(members));
     }
 
-    private static Object members(PdClient client) {
-        return client.json("get the members", Members.PATH);
-    }
+
 
     private static void transfer(Invocation call) {
         String datacentre = call.argument(0);
         String name = call.argument(1);
         Duration wait = Poller.limit(call, DEFAULT_WAIT);
         PdClient client = call.client();
-        Object before = members(client);
-        if (!leaders(before).containsKey(datacentre)) {
+        Members before = client.members();
+        if (!before.tsoAllocatorLeaders().containsKey(datacentre)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "datacentre '" + datacentre + "' has no local TSO allocator",
                     "'pdctl tso allocators' lists the allocators");
         }
         try {
-            client.post(
+            client.call(
                     "transfer the allocator of " + datacentre + " to " + name,
-                    "/pd/api/v1/tso/allocator/transfer/"
-                            + ApiCommands.segment(name)
-                            + "?dcLocation="
-                            + ApiCommands.segment(datacentre),
-                    null);
+                    MemberApi.TRANSFER_ALLOCATOR.at(name).query("dcLocation=" + Route.encode(datacentre)));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }
@@ -110,7 +103,7 @@ final class AllocatorCommand {
                         client,
                         wait,
                         POLL_MILLIS,
-                        () -> Json.text(leaders(members(client)).get(datacentre), "name"),
+                        () -> Optional.ofNullable(client.members().tsoAllocatorLeaders().get(datacentre)).map(MemberApi.Member::name).orElse(""),
                         name::equals);
         if (seen.equals(name)) {
             return;
@@ -128,43 +121,39 @@ final class AllocatorCommand {
                 "the transfer may still complete; check with 'pdctl tso allocators'");
     }
 
-    private static Map<?, ?> leaders(Object members) {
-        return Json.field(members, LEADERS) instanceof Map<?, ?> leaders ? leaders : Map.of();
-    }
+
 
     /**
      * The allocators, one row per datacentre.
      *
      * @param members the parsed response of {@link Members#PATH}
      */
-    record AllocatorView(Object members) implements TableView {
+    record AllocatorView(Members members) implements TableView {
 
         @Override
         public Object tree() {
-            Map<String, Object> tree = new LinkedHashMap<>();
-            leaders(members).forEach((name, leader) -> tree.put(name.toString(), leader));
-            return tree;
+            return Json.tree(members.tsoAllocatorLeaders());
         }
 
         @Override
         public Table table() {
             List<List<String>> rows = new ArrayList<>();
-            leaders(members)
+            members.tsoAllocatorLeaders()
                     .forEach((name, leader) -> {
-                        String served = Json.text(leader, "name");
+                        String served = leader.name();
                         rows.add(
                                 List.of(
-                                        name.toString(),
+                                        name,
                                         served.isEmpty() ? "(none)" : served,
-                                        MemberView.urls(Json.list(leader, "client_urls")),
-                                        String.join(",", membersIn(name.toString()))));
+                                        MemberView.urls(leader.clientUrls()),
+                                        String.join(",", membersIn(name))));
                     });
             return new Table(List.of("DATACENTRE", "SERVED BY", "CLIENT URLS", "MEMBERS"), rows);
         }
 
         private List<String> membersIn(String datacentre) {
             List<String> names = new ArrayList<>();
-            for (Members.Member member : Members.of(members).members()) {
+            for (MemberApi.Member member : members.members()) {
                 if (member.dcLocation().equals(datacentre)) {
                     names.add(member.name());
                 }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Election;
+import org.pdtoolkit.api.RaftApi;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,7 +10,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -29,7 +30,7 @@ final class ElectionDiagram {
 
     private ElectionDiagram() {}
 
-    static String draw(ElectionRecord election, int columns, Colors paint) {
+    static String draw(Election election, int columns, Colors paint) {
         List<Step> steps = steps(election);
         Set<String> members = new TreeSet<>();
         steps.forEach(step -> members.addAll(step.cells().keySet()));
@@ -59,28 +60,28 @@ final class ElectionDiagram {
         return bands.toString();
     }
 
-    private static List<Step> steps(ElectionRecord election) {
+    private static List<Step> steps(Election election) {
         long end = election.totalMillis();
-        for (ElectionRecord.Round round : election.rounds()) {
-            end = Math.max(end, round.beforeMillis());
+        for (RaftApi.VoteRound round : election.rounds()) {
+            end = Math.max(end, round.beforeMs());
         }
         List<Step> steps = new ArrayList<>();
-        if (!election.previous().isEmpty()) {
-            steps.add(new Step(0, "", Map.of(election.previous(), "last heard")));
+        if (!election.previousLeader().isEmpty()) {
+            steps.add(new Step(0, "", Map.of(election.previousLeader(), "last heard")));
         }
-        for (Map.Entry<ElectionRecord.Round, Integer> folded :
+        for (Map.Entry<RaftApi.VoteRound, Integer> folded :
                 LeaderReasons.fold(election.rounds())) {
-            ElectionRecord.Round round = folded.getKey();
+            RaftApi.VoteRound round = folded.getKey();
             Map<String, String> cells = new HashMap<>();
             round.votes()
                     .forEach(vote ->
                             cells.put(vote.voter(), vote.isAnswered() ? vote.result() : "silent"));
             cells.put(round.candidate(), "campaigns");
-            steps.add(new Step(end - round.beforeMillis(), round.kind(), cells, folded.getValue()));
+            steps.add(new Step(end - round.beforeMs(), round.kind(), cells, folded.getValue()));
         }
         steps.add(
                 new Step(
-                        end - election.prepareMillis(),
+                        end - election.prepareMs(),
                         "leader key",
                         Map.of(election.leader(), "holds it")));
         steps.add(new Step(end, "timestamps", Map.of(election.leader(), "serves")));

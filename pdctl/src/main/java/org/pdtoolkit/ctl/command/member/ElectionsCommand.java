@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Election;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,7 +9,6 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
 
@@ -40,14 +40,14 @@ final class ElectionsCommand {
     private static void show(Invocation call) {
         call.show(
                 new TabularResponse(
-                        ApiCommands.getPdNodeOnly(call, "elections", ElectionRecord.PATH),
+                        ApiCommands.getPdNodeOnly(call, "elections", RaftApi.ELECTIONS),
                         call.settings().format() == null
                                 ? ElectionsCommand::summary
                                 : ElectionsCommand::columns));
     }
 
-    private static Stream<ElectionRecord> parse(Object elections) {
-        return Json.items(elections).stream().map(ElectionRecord::parse);
+    private static Stream<Election> parse(Object elections) {
+        return Json.read(RaftApi.ELECTIONS, Json.compact(elections)).stream();
     }
 
     private static List<String> row(Object... cells) {
@@ -64,7 +64,7 @@ final class ElectionsCommand {
                                         Times.utc(one.time().truncatedTo(ChronoUnit.SECONDS)),
                                         one.term(),
                                         one.leader(),
-                                        one.previous(),
+                                        one.previousLeader(),
                                         one.totalMillis(),
                                         one.cause()))
                         .toList());
@@ -87,16 +87,16 @@ final class ElectionsCommand {
                 parse(elections).map(ElectionsCommand::details).toList());
     }
 
-    private static List<String> details(ElectionRecord election) {
+    private static List<String> details(Election election) {
         return row(
                 election.time(),
                 election.leader(),
-                election.previous(),
+                election.previousLeader(),
                 election.cause(),
-                election.leaderlessMillis(),
-                election.claimMillis(),
-                election.prepareMillis(),
-                election.detectionMillis(),
+                election.leaderlessMs(),
+                election.claimMs(),
+                election.prepareMs(),
+                election.detectionMs(),
                 election.totalMillis(),
                 election.term());
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.MemberHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -54,7 +54,7 @@ public final class HealthCommand {
         Supplier<ClusterHealth> health =
                 () ->
                         reported.orElseGet(
-                                () -> ClusterHealth.ofPings(MemberHealth.list(Json.parse(body))));
+                                () -> ClusterHealth.ofPings(Json.read(MemberApi.HEALTH, body)));
         call.show(new TabularResponse(body.strip() + "\n", tree -> table(health.get())));
         failIfUnhealthy(health.get(), call.flag(STRICT));
     }
@@ -79,7 +79,7 @@ public final class HealthCommand {
     }
 
     private static String pings(PdClient client) {
-        return client.get("get the member health", MemberHealth.PATH).body();
+        return client.call("get the member health", MemberApi.HEALTH).body();
     }
 
     /** Returns PD's own response if it agrees with the assessment, or else one of the same form. */
@@ -87,16 +87,16 @@ public final class HealthCommand {
         List<MemberHealth> entries =
                 health.members().stream()
                         .sorted(Comparator.comparing(member -> new BigInteger(member.id())))
-                        .map(m -> new MemberHealth(m.name(), m.id(), m.clientUrls(), m.healthy()))
+                        .map(m -> new MemberHealth(m.name(), Long.parseUnsignedLong(m.id()), m.clientUrls(), m.healthy()))
                         .toList();
         if (health.hasQuorum()) {
             // On pd-server, this request also fails if Raft has a leader but PD has none.
             String body = pings(client.preferring(health.endpoints()));
-            if (Set.copyOf(MemberHealth.list(Json.parse(body))).equals(Set.copyOf(entries))) {
+            if (Set.copyOf(Json.read(MemberApi.HEALTH, body)).equals(Set.copyOf(entries))) {
                 return body;
             }
         }
-        return Json.pretty(entries.stream().map(MemberHealth::json).toList());
+        return Json.pretty(entries.stream().map(one -> one.clientUrls().isEmpty() ? new MemberHealth(one.name(), one.memberId(), null, one.health()) : one).toList());
     }
 
     private static void failIfUnhealthy(ClusterHealth health, boolean strict) {

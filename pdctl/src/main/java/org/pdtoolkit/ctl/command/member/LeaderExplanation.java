@@ -1,5 +1,8 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.ctl.model.MemberStates.Member;
+import org.pdtoolkit.api.RaftApi.Election;
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,11 +22,9 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberIdentity;
-import org.pdtoolkit.ctl.model.MemberRaft;
+
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -45,7 +46,7 @@ public record LeaderExplanation(
         long term,
         Map<String, String> allocators,
         Map<String, List<String>> allocatorWhy,
-        ElectionRecord election,
+        Election election,
         List<String> why,
         List<String> next,
         Map<String, String> waiting,
@@ -93,49 +94,50 @@ public record LeaderExplanation(
 
     private static LeaderExplanation read(Connection connection, String wanted) {
         MemberStates states = MemberStates.read(connection);
-        List<MemberRaft> members = MemberRaft.readAll(connection, states);
-        MemberRaft leader =
+        List<Member> members = states.withRaftStates(connection);
+        Member leader =
                 members.stream()
-                        .filter(member -> member.role().equals("leader"))
-                        .max(Comparator.comparing(MemberRaft::term))
+                        .filter(member -> member.roleName().equals("leader"))
+                        .max(Comparator.comparing(Member::term))
                         .orElse(null);
         PdClient client = new PdClient(connection.withEndpoints(states.endpoints()));
-        boolean serves = leader != null && (!leader.isDetailed() || leader.succession() != null);
-        Object list =
+        boolean serves = leader != null && (leader.raft() == null || leader.raft().succession() != null);
+        Members list =
                 serves
                         ? Cancellation.orElse(
-                                () -> client.json("get the members", Members.PATH), null)
+                                client::members, null)
                         : null;
-        String pdLeader = Members.of(list).leader();
+        String pdLeader = list == null ? "" : list.leader();
+Map<String, String> local = new TreeMap<>();
+if (list != null) {
+list.tsoAllocatorLeaders().forEach((place, one) -> local.put(place, one.name()));
+}
         Map<String, String> allocators = new LinkedHashMap<>(Map.of("global", pdLeader));
-        allocators.putAll(Members.allocators(list));
-        ElectionRecord election = election(client, wanted, pdLeader.isEmpty() ? 0 : leader.term());
+        allocators.putAll(local);
+        Election election = election(client, wanted, pdLeader.isEmpty() ? 0 : leader.term());
         Map<String, String> waiting = new LinkedHashMap<>();
         List<String> next = List.of();
         if (pdLeader.isEmpty()) {
-            int voters = states.voters().size();
-            members.forEach(one -> waiting.put(one.name(), LeaderReasons.waiting(one, voters)));
+            
+            members.forEach(one -> waiting.put(one.label(), LeaderReasons.waiting(states, one)));
             if (leader != null && states.leaderLoad().isPresent()) {
                 MemberIdentity.RegionLoad load = states.leaderLoad().get();
                 waiting.put(leader.name(), load.text() + "; " + MemberIdentity.RegionLoad.ADVICE);
                 allocators.put("global", load.servesTimestamps() ? leader.name() : "");
             }
-        } else if (leader.succession() != null) {
-            next = LeaderReasons.next(pdLeader, leader.succession());
+        } else if (leader.raft() != null) {
+            next = LeaderReasons.next(pdLeader, leader.raft().succession());
         } else {
             next = List.of(LeaderForecast.read(client));
         }
         // A new leader writes its record after it has begun to serve.
-        boolean unrecorded = election == null && serves && leader.isDetailed();
+        boolean unrecorded = election == null && serves && leader.raft() != null;
         return new LeaderExplanation(
                 leader == null ? "" : leader.name(),
                 pdLeader,
-                members.stream()
-                        .map(MemberRaft::term)
-                        .filter(Objects::nonNull)
-                        .reduce(0L, Math::max),
+                members.stream().mapToLong(Member::term).max().orElse(0),
                 allocators,
-                AllocatorReasons.read(connection, Members.allocators(list)),
+                AllocatorReasons.read(connection, local),
                 election,
                 why(election, pdLeader, allocators),
                 next,
@@ -144,7 +146,7 @@ public record LeaderExplanation(
     }
 
     private static List<String> why(
-            ElectionRecord election, String pdLeader, Map<String, String> allocators) {
+            Election election, String pdLeader, Map<String, String> allocators) {
         List<String> why = new ArrayList<>();
         if (election != null) {
             why.addAll(LeaderReasons.why(election));
@@ -160,15 +162,12 @@ public record LeaderExplanation(
     }
 
     /** Returns the election of the wanted term, or else that of the current one, or null. */
-    private static ElectionRecord election(PdClient client, String wanted, long current) {
-        List<?> records =
-                Cancellation.orElse(
-                        () -> Json.items(client.json("get the elections", ElectionRecord.PATH)),
-                        List.of());
+    private static Election election(PdClient client, String wanted, long current) {
+        List<Election> records = Cancellation.orElse(() -> client.get("get the elections", RaftApi.ELECTIONS), List.of());
         String term = wanted == null ? Long.toString(current) : wanted;
-        Optional<ElectionRecord> found =
+        Optional<Election> found =
                 records.stream()
-                        .map(ElectionRecord::parse)
+                        
                         .filter(election -> Long.toString(election.term()).equals(term))
                         .findFirst();
         if (found.isEmpty() && wanted != null) {
@@ -191,7 +190,7 @@ public record LeaderExplanation(
         tree.put("allocator_why", allocatorWhy);
         tree.put("next", next);
         tree.put("waiting", waiting);
-        tree.put("election", election == null ? null : election.json());
+        tree.put("election", Json.tree(election));
         return tree;
     }
 

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -7,7 +8,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.units.GoDuration;
 
 /** Says which member the leader priorities will make the leader, and by when. */
@@ -24,7 +24,7 @@ final class LeaderForecast {
         PdClient quiet = client.withoutWaiting();
         return Cancellation.orElse(
                 () -> {
-                    Members members = Members.read(quiet);
+                    Members members = quiet.members();
                     ClusterHealth health = ClusterHealth.read(quiet);
                     return describe(
                             members,
@@ -37,24 +37,21 @@ final class LeaderForecast {
     private static String deadline(PdClient client, ClusterHealth health) {
         // pd-node shows the interval among its options, and pd-server up to 8.1 in its
         // configuration.
-        String interval = setting(client, "debug/options", "leader-priority-check-interval");
+        String interval = Cancellation.orElse(() -> client.get("get the settings", AdminApi.OPTIONS).leaderPriorityCheckInterval(), "");
         if (interval.matches("\\d{1,12}")) {
             long voters = health.members().stream().filter(member -> !member.learner()).count();
             interval =
                     GoDuration.formatMillis(
                             Long.parseLong(interval) + (voters > 3 ? CONFIRMATION_MILLIS : 0));
         } else if (interval.isEmpty()) {
-            interval = setting(client, "config", "LeaderPriorityCheckInterval");
+            interval = Cancellation.orElse(() -> client.get("get the settings", ConfigApi.ALL).leaderPriorityCheckInterval(), "");
         }
         return interval.isEmpty()
                 ? "within leader-priority-check-interval (1m by default)"
                 : "within " + interval.replaceFirst("m0s$", "m");
     }
 
-    private static String setting(PdClient client, String route, String name) {
-        return Cancellation.orElse(
-                () -> Json.text(client.json("get the settings", "/pd/api/v1/" + route), name), "");
-    }
+
 
     private static String describe(Members members, ClusterHealth health, String deadline) {
         String leader = members.leader();

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Election;
+import org.pdtoolkit.api.RaftApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,8 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.pdtoolkit.ctl.model.ElectionRecord;
-import org.pdtoolkit.ctl.model.MemberRaft;
+
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -17,7 +18,7 @@ final class LeaderReasons {
     private LeaderReasons() {}
 
     /** Explains how an election came about, and why its winner won. */
-    static List<String> why(ElectionRecord election) {
+    static List<String> why(Election election) {
         List<String> lines = new ArrayList<>(List.of(cause(election)));
         if (election.omittedRounds() > 0) {
             lines.add(Words.count(election.omittedRounds(), "earlier round") + " failed.");
@@ -25,7 +26,7 @@ final class LeaderReasons {
         fold(election.rounds())
                 .forEach(round ->
                         lines.add(
-                                round.getKey().text()
+                                ElectionText.of(round.getKey())
                                         + (round.getValue() > 1
                                                 ? " (" + round.getValue() + " times)."
                                                 : ".")));
@@ -36,14 +37,14 @@ final class LeaderReasons {
                             + " won as the first candidate with a majority. Priorities play no"
                             + " part in a Raft election.");
         }
-        if (!election.previous().isEmpty()) {
+        if (!election.previousLeader().isEmpty()) {
             lines.add("No timestamps were served for up to " + election.totalMillis() + " ms.");
         }
         return lines;
     }
 
-    private static String cause(ElectionRecord election) {
-        String previous = election.previous();
+    private static String cause(Election election) {
+        String previous = election.previousLeader();
         if (previous.isEmpty()) {
             return "The cluster had just started.";
         }
@@ -55,23 +56,23 @@ final class LeaderReasons {
             case "gone" ->
                     "%s; %s noticed that after %d ms."
                             .formatted(
-                                    election.causeText(),
+                                    ElectionText.cause(election),
                                     election.leader(),
-                                    election.detectionMillis());
-            case "stopped" -> election.causeText() + ".";
+                                    election.detectionMs());
+            case "stopped" -> ElectionText.cause(election) + ".";
             default -> previous + " stepped down: " + election.cause() + ".";
         };
     }
 
     /** Says what the priorities will do, and who would follow the leader in a planned change. */
-    static List<String> next(String leader, MemberRaft.Succession succession) {
+    static List<String> next(String leader, RaftApi.Succession succession) {
         List<String> lines = new ArrayList<>();
-        Optional<MemberRaft.Candidate> taker =
+        Optional<RaftApi.Candidate> taker =
                 succession.candidates().stream()
-                        .filter(one -> one.obstacle().isEmpty() && one.heldBackMillis() == 0)
+                        .filter(one -> one.obstacle().isEmpty() && one.heldBackMs() == 0)
                         .findFirst()
                         .filter(one -> one.priority() > succession.priority());
-        List<MemberRaft.Candidate> preferred =
+        List<RaftApi.Candidate> preferred =
                 succession.candidates().stream()
                         .filter(one -> one.priority() > succession.priority())
                         .toList();
@@ -83,25 +84,25 @@ final class LeaderReasons {
                                     taker.get().priority(),
                                     leader,
                                     succession.priority(),
-                                    span(succession.nextCheckMillis())));
+                                    span(succession.nextCheckMs())));
         } else if (preferred.isEmpty()) {
             lines.add(
                     "%s stays the leader: no member has a priority above its %d."
                             .formatted(leader, succession.priority()));
         }
-        for (MemberRaft.Candidate one : succession.candidates()) {
+        for (RaftApi.Candidate one : succession.candidates()) {
             if (!one.obstacle().isEmpty()) {
                 lines.add(
                         "%s (priority %d) cannot take over: it %s."
                                 .formatted(one.name(), one.priority(), one.obstacle()));
-            } else if (one.heldBackMillis() > 0 && preferred.contains(one)) {
+            } else if (one.heldBackMs() > 0 && preferred.contains(one)) {
                 lines.add(
                         "%s (priority %d) has failed as leader %d times in a row, and waits for %s."
                                 .formatted(
                                         one.name(),
                                         one.priority(),
                                         one.failures(),
-                                        span(one.heldBackMillis())));
+                                        span(one.heldBackMs())));
             }
         }
         succession.candidates().stream()
@@ -119,13 +120,16 @@ final class LeaderReasons {
     }
 
     /** Says what a member of a cluster without a PD leader is waiting for. */
-    static String waiting(MemberRaft member, int voters) {
-        if (!member.problem().isEmpty()) {
-            return "cannot be read: " + member.problem();
+    static String waiting(MemberStates states, MemberStates.Member member) {
+        if (!member.whyUnread().isEmpty()) {
+            return "cannot be read: " + member.whyUnread();
         }
-        int quorum = voters / 2 + 1;
-        int reached = voters - member.unreachableVoters().size();
-        if (member.role().equals("learner")) {
+        int voters = states.voters().size();
+List<String> unreachable = member.raft() == null ? List.of() : member.raft().unreachableVoters();
+String leader = states.leaderOf(member);
+int quorum = voters / 2 + 1;
+        int reached = voters - unreachable.size();
+        if (member.roleName().equals("learner")) {
             return "is a learner, and waits for the voters to elect a leader";
         }
         if (reached < quorum) {
@@ -134,30 +138,30 @@ final class LeaderReasons {
                             reached,
                             voters,
                             quorum,
-                            String.join(" or ", new TreeSet<>(member.unreachableVoters())));
+                            String.join(" or ", new TreeSet<>(unreachable)));
         }
-        if (member.role().equals("leader")) {
+        if (member.roleName().equals("leader")) {
             return "leads Raft, and waits for a quorum to store its PD leader key; see its log";
         }
-        if (member.unreachableVoters().contains(member.raftLeader())) {
+        if (unreachable.contains(leader)) {
             return "has lost its connection to "
-                    + member.raftLeader()
+                    + leader
                     + ", and waits for an election";
         }
-        if (!member.raftLeader().isEmpty()) {
-            return "follows " + member.raftLeader() + ", and waits for it to serve as PD leader";
+        if (!leader.isEmpty()) {
+            return "follows " + leader + ", and waits for it to serve as PD leader";
         }
-        List<ElectionRecord.Round> rounds = member.rounds();
+        List<RaftApi.VoteRound> rounds = member.raft() == null ? List.of() : member.raft().rounds();
         return rounds.isEmpty()
                 ? "knows no leader, and waits for an election"
-                : "waits for a majority; last, " + rounds.getLast().text();
+                : "waits for a majority; last, " + ElectionText.of(rounds.getLast());
     }
 
     /** Returns the first of each kind of failed round with its number, and the last two rounds. */
-    static List<Map.Entry<ElectionRecord.Round, Integer>> fold(List<ElectionRecord.Round> rounds) {
-        Map<Object, Map.Entry<ElectionRecord.Round, Integer>> folded = new LinkedHashMap<>();
+    static List<Map.Entry<RaftApi.VoteRound, Integer>> fold(List<RaftApi.VoteRound> rounds) {
+        Map<Object, Map.Entry<RaftApi.VoteRound, Integer>> folded = new LinkedHashMap<>();
         for (int i = 0; i < rounds.size(); i++) {
-            ElectionRecord.Round round = rounds.get(i);
+            RaftApi.VoteRound round = rounds.get(i);
             Object kind =
                     i >= rounds.size() - 2
                             ? i

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +16,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.units.GoDuration;
 
 /**
@@ -62,7 +63,7 @@ final class LeaderTransfer {
         long wait = waitNanos(call);
         String name = call.argument(0);
         PdClient client = call.client();
-        Members before = Members.read(client);
+        Members before = client.members();
         if (!before.names().contains(name)) {
             throw unknownMember(name, before);
         }
@@ -78,7 +79,7 @@ final class LeaderTransfer {
         post(
                 call,
                 "transfer the leadership to " + name,
-                "transfer/" + ApiCommands.segment(name),
+                MemberApi.TRANSFER.at(name),
                 name,
                 before);
         if (wait == 0) {
@@ -92,9 +93,9 @@ final class LeaderTransfer {
     private static void resign(Invocation call) {
         long wait = waitNanos(call);
         PdClient client = call.client();
-        Members before = Members.read(client);
+        Members before = client.members();
         long start = System.nanoTime();
-        post(call, "make the leader resign", "resign", "", before);
+        post(call, "make the leader resign", MemberApi.RESIGN, "", before);
         if (before.members().size() == 1) {
             call.note(before.leader() + " is the only member, so it remains the leader");
             call.success(Map.of("leader", before.leader()));
@@ -118,13 +119,13 @@ final class LeaderTransfer {
      * it has given up, while {@code --wait} leaves time for that.
      */
     private static void post(
-            Invocation call, String what, String route, String target, Members members) {
+            Invocation call, String what, Route<?> route, String target, Members members) {
         long end = System.nanoTime() + waitNanos(call);
         TransferProgress progress = new TransferProgress(call, members, target);
         try (progress) {
             while (true) {
                 try {
-                    call.client(DEFAULT_WAIT).post(what, "/pd/api/v1/leader/" + route, null);
+                    call.client(DEFAULT_WAIT).call(what, route);
                     return;
                 } catch (CtlException e) {
                     if (!e.is(Reason.SUCCESSOR_NOT_READY)
@@ -180,7 +181,7 @@ final class LeaderTransfer {
         CtlException failure = null;
         do {
             try {
-                Members now = Members.read(client);
+                Members now = client.members();
                 seen = now.leader();
                 failure = null;
                 boolean settled = !seen.isEmpty() && seen.equals(now.etcdLeader());
@@ -212,7 +213,7 @@ final class LeaderTransfer {
 
     private static void warnOfPriority(Invocation call, Members members, String leader) {
         long priority = members.priorityOf(leader);
-        for (Members.Member other : members.members()) {
+        for (MemberApi.Member other : members.members()) {
             if (other.leaderPriority() > priority) {
                 call.note(
                         other.name()
@@ -229,8 +230,8 @@ final class LeaderTransfer {
     }
 
     /** Returns the member with this name, or throws an error that lists the valid names. */
-    static Members.Member requireMember(Invocation call, String name) {
-        Members members = Members.read(call.client());
+    static MemberApi.Member requireMember(Invocation call, String name) {
+        Members members = call.client().members();
         return members.members().stream()
                 .filter(member -> !name.isEmpty() && member.name().equals(name))
                 .findFirst()
@@ -239,7 +240,7 @@ final class LeaderTransfer {
 
     /** Fetches the member list and returns an "unknown member" error that lists the valid names. */
     static CtlException unknownMember(Invocation call, String name) {
-        return unknownMember(name, Members.read(call.client()));
+        return unknownMember(name, call.client().members());
     }
 
     static CtlException unknownMember(String name, Members members) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code log}: shows or sets the log level of a member. */
@@ -58,7 +58,7 @@ public final class LogCommand {
         }
         Request request =
                 new Request(
-                        "set the log level", "POST", "/pd/api/v1/admin/log", Json.compact(level));
+                        "set the log level", AdminApi.SET_LOG_LEVEL, Json.compact(level));
         List<String> words = call.arguments();
         if (words.size() == 1) {
             call.client().call(request);
@@ -100,18 +100,13 @@ public final class LogCommand {
         PdClient client = call.client();
         Map<String, Object> levels = new TreeMap<>();
         CtlException failure = null;
-        for (Members.Member member : Members.read(client).members()) {
+        for (MemberApi.Member member : client.members().members()) {
             if (member.name().isEmpty()) {
                 continue;
             }
             try {
-                String config =
-                        new PdClient(client.connection().withEndpoints(member.endpoints()))
-                                .getLocal(
-                                        "get the log level of " + member.name(), ApiCommands.CONFIG)
-                                .body();
-                levels.put(
-                        member.name(), Json.text(Json.field(Json.parse(config), "log"), "level"));
+                PdClient own = new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
+levels.put(member.name(), own.getLocal("get the log level of " + member.name(), ConfigApi.ALL).log().level());
             } catch (CtlException e) {
                 Cancellation.check();
                 levels.put(member.name(), null);

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Peers;
+import org.pdtoolkit.api.RaftApi;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -21,7 +23,6 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
-import org.pdtoolkit.ctl.model.PeerView;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** {@code member add}: adds a member to the Raft group and prints how to start it. */
@@ -73,7 +74,7 @@ final class MemberAddition {
                 && isRepeat(call, name, same.get(), before)) {
             return;
         }
-        List<PeerView.Peer> joiners = joiners(call.client(), before);
+        List<RaftApi.PeerLink> joiners = joiners(call.client(), before);
         joiners.forEach(joiner -> checkJoiner(call, joiner, name, urls));
         before = withoutFailed(before, joiners);
         ServerProgram program = ServerProgram.of(call.client());
@@ -117,7 +118,7 @@ final class MemberAddition {
         if (!call.flag(IF_NOT_EXISTS)) {
             // A joining learner has advice of its own.
             if (joiners(call.client(), before).stream()
-                    .anyMatch(peer -> peer.id().equals(member.id()))) {
+                    .anyMatch(peer -> peer.memberId().equals(member.id()))) {
                 return false;
             }
             throw new CtlException(
@@ -145,35 +146,35 @@ final class MemberAddition {
     }
 
     /** Returns the learners that added themselves. Only pd-node marks them. */
-    private static List<PeerView.Peer> joiners(PdClient client, Membership members) {
+    private static List<RaftApi.PeerLink> joiners(PdClient client, Membership members) {
         if (members.find(Listed::learner).isEmpty()) {
             return List.of();
         }
-        return PeerView.read(client).map(PeerView::peers).orElse(List.of()).stream()
-                .filter(PeerView.Peer::joining)
+        return PeerLinks.of(client).map(Peers::members).orElse(List.of()).stream()
+                .filter(RaftApi.PeerLink::joining)
                 .toList();
     }
 
     /** Rejects the addition if a joining learner has the name or a URL, or else mentions it. */
     private static void checkJoiner(
-            Invocation call, PeerView.Peer joiner, String name, List<String> urls) {
-        if (joiner.name().equals(name) || !Collections.disjoint(joiner.storedUrls(), urls)) {
+            Invocation call, RaftApi.PeerLink joiner, String name, List<String> urls) {
+        if (joiner.name().equals(name) || !Collections.disjoint(joiner.peerUrls(), urls)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the learner at "
-                            + String.join(",", joiner.storedUrls())
+                            + String.join(",", joiner.peerUrls())
                             + " has this name or peer URL, and has not completed its join",
                     "start it again with join, which needs no 'member add', or remove it: pdctl"
                             + " member delete id "
-                            + joiner.id());
+                            + joiner.memberId());
         }
-        call.note(joiner.describeJoin());
+        call.note(joiner.connected() ? joiner.label() + " is still joining" : (joiner.name().isEmpty() ? "the learner" : joiner.name()) + " is still joining, but does not respond at " + String.join(",", joiner.peerUrls()) + "; if its join has failed, start it again or remove it: pdctl member delete id " + joiner.memberId());
     }
 
     /** Leaves out the learners of failed joins, which the server does not count either. */
-    private static Membership withoutFailed(Membership all, List<PeerView.Peer> joiners) {
+    private static Membership withoutFailed(Membership all, List<RaftApi.PeerLink> joiners) {
         List<String> failed =
-                joiners.stream().filter(peer -> !peer.connected()).map(PeerView.Peer::id).toList();
+                joiners.stream().filter(peer -> !peer.connected()).map(RaftApi.PeerLink::memberId).toList();
         return new Membership(
                 all.members().stream().filter(m -> !failed.contains(m.id())).toList());
     }

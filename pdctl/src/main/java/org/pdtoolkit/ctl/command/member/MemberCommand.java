@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.model.MemberReport;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code member}: lists and changes the members, and manages the leadership. */
@@ -70,7 +71,7 @@ public final class MemberCommand {
     }
 
     private static void leader(Invocation call) {
-        Response response = call.client().get("get the leader", "/pd/api/v1/leader");
+        Response response = call.client().call("get the leader", MemberApi.LEADER);
         if (call.isForPeople() && call.settings().format() == null) {
             call.show(new TabularResponse(response.body(), MemberCommand::leaderTable));
         } else {
@@ -79,7 +80,7 @@ public final class MemberCommand {
     }
 
     private static Table leaderTable(Object tree) {
-        Members.Member leader = Members.member(tree);
+        MemberApi.Member leader = Json.convert(MemberApi.Member.class, tree);
         return new Table(
                 List.of("NAME", "ID (HEX)", "CLIENT URLS"),
                 List.of(
@@ -97,10 +98,7 @@ public final class MemberCommand {
         }
         try {
             call.client()
-                    .post(
-                            "set the leader priority",
-                            "/pd/api/v1/members/name/" + ApiCommands.segment(name),
-                            "{\"leader-priority\":" + priority.toPlainString() + "}");
+                    .call("set the leader priority", MemberApi.SET_PRIORITY.at(name), new MemberApi.Priority(new JsonNumber(priority.toPlainString())));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }

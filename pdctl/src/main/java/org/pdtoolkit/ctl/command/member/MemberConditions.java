@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi;
 import java.util.Optional;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -7,7 +8,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 
 /**
  * What PD's member list leaves out: which members are learners, and which are unhealthy. Either
@@ -38,7 +38,7 @@ record MemberConditions(Membership membership, ClusterHealth health) {
     }
 
     /** Throws if the member is known to be unable to become the leader. */
-    void checkTransfer(Members.Member target) {
+    void checkTransfer(MemberApi.Member target) {
         boolean learner = isLearner(target.id());
         if (learner || isUnhealthy(target.id())) {
             throw new CtlException(

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,7 +13,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -38,12 +39,12 @@ record MemberList(PdClient client, MemberView view) implements TableView {
 
     @Override
     public Object tree() {
-        Members list = Members.parse(view.body());
+        Members list = Json.read(MemberApi.MEMBERS, view.body());
         MemberConditions known = MemberConditions.read(client);
-        List<Members.Member> members = new ArrayList<>(list.members());
-        members.sort(Comparator.comparing(Members.Member::name));
+        List<MemberApi.Member> members = new ArrayList<>(list.members());
+        members.sort(Comparator.comparing(MemberApi.Member::name));
         List<Object> records = new ArrayList<>();
-        for (Members.Member member : members) {
+        for (MemberApi.Member member : members) {
             boolean unhealthy = known.isUnhealthy(member.id());
             Map<String, Object> record = new LinkedHashMap<>();
             record.put("name", member.name());
@@ -64,11 +65,9 @@ record MemberList(PdClient client, MemberView view) implements TableView {
         return records;
     }
 
-    private Object startTimestamp(Members.Member member) {
-        PdClient direct = new PdClient(client.connection().withEndpoints(member.endpoints()));
-        return Json.field(
-                Json.parse(direct.getLocal("get the status", "/pd/api/v1/status").body()),
-                "start_timestamp");
+    private Object startTimestamp(MemberApi.Member member) {
+        PdClient direct = new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
+        return direct.getLocal("get the status", MemberApi.STATUS).startTimestamp();
     }
 
     @Override

@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.model.Members;
 
 /** {@code __members}: prints the member names, one per line, for the completion scripts. */
 public final class MemberNamesCommand {
@@ -18,7 +18,7 @@ public final class MemberNamesCommand {
     }
 
     private static void run(Invocation call) {
-        Members members = Members.read(call.client());
+        Members members = call.client().members();
         StringBuilder text = new StringBuilder();
         for (String name : members.names()) {
             text.append(name).append('\n');

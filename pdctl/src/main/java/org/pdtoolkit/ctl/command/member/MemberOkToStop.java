@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -7,7 +9,6 @@ import org.pdtoolkit.ctl.cli.MemberStopCheck;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 
 /** {@code member ok-to-stop}: checks that PD keeps its quorum if some members stop. */
 final class MemberOkToStop {
@@ -45,10 +46,10 @@ final class MemberOkToStop {
         MemberStates states = MemberStates.read(call.settings().connection());
         for (String name : call.arguments()) {
             if (states.members().stream().noneMatch(member -> member.label().equals(name))) {
-                List<Members.Member> known =
+                List<MemberApi.Member> known =
                         states.members().stream()
                                 .map(m ->
-                                        new Members.Member(
+                                        new MemberApi.Member(
                                                 m.name(), m.id(), List.of(), 0, "", "", ""))
                                 .toList();
                 throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));

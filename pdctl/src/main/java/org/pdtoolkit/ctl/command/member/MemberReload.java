@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.AdminApi.Reload;
+import org.pdtoolkit.api.MemberApi.Members;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,13 +22,12 @@ import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.Members;
-import org.pdtoolkit.ctl.model.Members.Member;
+import org.pdtoolkit.api.MemberApi.Member;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code member reload}: makes members reread their configuration files and certificates. */
 final class MemberReload {
-    private static final String PATH = "/pd/api/v1/admin/reload";
+
 
     /** The failures through a proxy that say more than that the member is unreachable. */
     private static final Set<ExitCode> CONCLUSIVE =
@@ -38,18 +39,15 @@ final class MemberReload {
      * @param report the member's response; null if the reload failed
      * @param failure null if the reload succeeded
      */
-    private record Outcome(String name, String result, Object report, CtlException failure) {
-        Map<String, Object> json() {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("name", name);
-            json.put("result", result);
-            for (String field : List.of("applied", "needs_restart", "warnings")) {
-                json.put(field, Json.list(report, field));
-            }
-            json.put("error", failure == null ? null : failure.getMessage());
-            return json;
-        }
-    }
+    private record Outcome(String name, String result, Reload report, CtlException failure) {
+Row json() {
+Reload done = report == null ? new Reload(List.of(), List.of(), List.of()) : report;
+return new Row(name, result, done.applied(), done.needsRestart(), done.warnings(), failure == null ? null : failure.getMessage());
+}
+}
+
+/** What is printed for one member. */
+private record Row(String name, String result, List<String> applied, List<String> needsRestart, List<String> warnings, @Added String error) {}
 
     private final Connection connection;
     private final boolean dryRun;
@@ -111,8 +109,7 @@ final class MemberReload {
 
     /** Lists the members through the health endpoint, which needs neither a quorum nor a role. */
     private static Members members(PdClient client) {
-        String body = client.getLocal("get the members", "/pd/api/v1/health").body();
-        Members members = Members.parse("{\"members\":" + body + "}");
+        Members members = new Members(new MemberApi.Header(0), client.getLocal("get the members", MemberApi.HEALTH).stream().map(one -> new Member(one.name(), one.memberId(), List.of(), one.clientUrls(), 0, "", "", "", "")).toList(), null, null, false, Map.of());
         if (members.names().isEmpty()) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -155,18 +152,12 @@ final class MemberReload {
         }
         // An older follower would forward the request to the leader unless it is marked as local.
         Request request =
-                new Request("reload " + name, dryRun ? "GET" : "POST", PATH, null)
+                new Request("reload " + name, dryRun ? AdminApi.CHECK_RELOAD : AdminApi.RELOAD)
                         .local()
                         .withHeader("PD-Member-ID", member.id());
         try {
             String body = new PdClient(connection.withEndpoints(endpoints)).call(request).body();
-            Object report = Json.parse(body);
-            if (!(Json.field(report, "applied") instanceof List<?>)) {
-                throw new CtlException(
-                        ExitCode.FAILED,
-                        "the response from the client URL of " + name + " is not a reload result",
-                        "check what listens on " + endpoints.get(0));
-            }
+            Reload report = Json.read(AdminApi.RELOAD, body);
             return new Outcome(name, dryRun ? "valid" : "reloaded", report, null);
         } catch (CtlException e) {
             Cancellation.check();
@@ -223,25 +214,11 @@ final class MemberReload {
                 first);
     }
 
-    private Table columns(Object members) {
-        List<List<String>> rows = new ArrayList<>();
-        for (Object member : (List<?>) members) {
-            rows.add(
-                    List.of(
-                            Json.text(member, "name"),
-                            Json.text(member, "result"),
-                            joined(member, "applied", ", "),
-                            joined(member, "needs_restart", ", "),
-                            joined(member, "warnings", "; ")));
-        }
-        String applied = dryRun ? "WOULD APPLY" : "APPLIED";
-        return new Table(List.of("NAME", "RESULT", applied, "NEEDS RESTART", "WARNINGS"), rows);
-    }
+    private Table columns(List<Row> members) {
+return new Table(List.of("NAME", "RESULT", dryRun ? "WOULD APPLY" : "APPLIED", "NEEDS RESTART", "WARNINGS"), members.stream().map(row -> List.of(row.name, row.result, joined(row.applied, ", "), joined(row.needsRestart, ", "), joined(row.warnings, "; "))).toList());
+}
 
-    private static String joined(Object member, String field, String separator) {
-        List<?> items = Json.list(member, field);
-        return items.isEmpty()
-                ? "-"
-                : items.stream().map(String::valueOf).collect(Collectors.joining(separator));
-    }
+    private static String joined(List<String> items, String separator) {
+return items.isEmpty() ? "-" : String.join(separator, items);
+}
 }

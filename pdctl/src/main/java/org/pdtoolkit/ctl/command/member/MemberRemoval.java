@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +20,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 
 /**
  * {@code member delete}: permanently removes a member. On a terminal, the user must confirm by
@@ -93,11 +94,11 @@ final class MemberRemoval {
     }
 
     /** A script that has just started a member would often be refused, so it waits a moment. */
-    private static void delete(Invocation call, String what, String path) {
+    private static void delete(Invocation call, String what, Route<?> route) {
         long start = System.nanoTime();
         while (true) {
             try {
-                call.client().delete(what, path);
+                call.client().call(what, route);
                 return;
             } catch (CtlException e) {
                 if (!e.is(Reason.UNHEALTHY_CLUSTER)
@@ -162,7 +163,7 @@ final class MemberRemoval {
             delete(
                     call,
                     "delete member " + name,
-                    "/pd/api/v1/members/name/" + ApiCommands.segment(name));
+                    MemberApi.DELETE_BY_NAME.at(name));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? unknownName(call, name) : e;
         }
@@ -184,7 +185,7 @@ final class MemberRemoval {
         }
         awaitClients(call, member -> member.id().equals(id));
         try {
-            delete(call, "delete member " + id, "/pd/api/v1/members/id/" + id);
+            delete(call, "delete member " + id, MemberApi.DELETE_BY_ID.at(id));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? unknownId(typed) : e;
         }
@@ -192,7 +193,7 @@ final class MemberRemoval {
     }
 
     private static Members members(Invocation call) {
-        return Members.read(call.client());
+        return call.client().members();
     }
 
     /** Suggests no similar name, because that would be the name of a working member. */
@@ -225,7 +226,7 @@ final class MemberRemoval {
     }
 
     /** Describes the removal, and then either checks it for a dry run or asks for confirmation. */
-    private static void review(Invocation call, Members.Member member, String expected) {
+    private static void review(Invocation call, MemberApi.Member member, String expected) {
         Members members = members(call);
         String who = member.name().isEmpty() ? "a member that never started" : member.name();
         String effect =

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.ctl.model.MemberStates.Member;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.function.Function;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
-import org.pdtoolkit.ctl.model.MemberRaft;
+
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -16,24 +17,36 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 
 /** {@code member status}: each member's own Raft state. */
-record MemberStatus(List<MemberRaft> members) implements TableView {
-    private record Field(String json, String heading, Function<MemberRaft, Object> value) {}
+record MemberStatus(List<Row> members) implements TableView {
+    /** One member. A field is null if the member or its program does not report it. */
+record Row(String name, String role, Long term, String vote, String raftLeader, Long lastContactMs, Long lastIndex, Long commitIndex, Long appliedIndex, Long snapshotIndex, String storage, Boolean hasRegions, Long regionCount, String problem) {
+static Row of(MemberStates states, Member member) {
+RaftApi.RaftState raft = member.raft();
+if (raft != null) {
+return new Row(raft.name(), raft.role(), raft.term(), raft.vote(), raft.raftLeader(), raft.lastContactMs(), raft.lastIndex(), raft.commitIndex(), raft.appliedIndex(), raft.snapshotIndex(), raft.storage(), raft.hasRegions(), raft.regionCount(), "");
+}
+boolean known = member.hasState();
+return new Row(member.label(), member.roleName(), known ? member.term() : null, null, states.leaderOf(member), null, null, known ? member.status().commitIndex() : null, known ? member.status().appliedIndex() : null, null, null, null, null, member.whyUnread());
+}
+}
+
+private record Field(String heading, Function<Row, Object> value) {}
 
     private static final List<Field> FIELDS =
             List.of(
-                    new Field("name", "NAME", MemberRaft::name),
-                    new Field("role", "ROLE", MemberRaft::role),
-                    new Field("term", "TERM", MemberRaft::term),
-                    new Field("vote", "VOTE", MemberRaft::vote),
-                    new Field("raft_leader", "LEADER", MemberRaft::raftLeader),
-                    new Field("last_contact_ms", "CONTACT (MS)", MemberRaft::contactMillis),
-                    new Field("last_index", "LAST INDEX", MemberRaft::lastIndex),
-                    new Field("commit_index", "COMMITTED", MemberRaft::commitIndex),
-                    new Field("applied_index", "APPLIED", MemberRaft::appliedIndex),
-                    new Field("snapshot_index", "SNAPSHOT", MemberRaft::snapshotIndex),
-                    new Field("storage", "STORAGE", MemberRaft::storage),
-                    new Field("has_regions", "HAS REGIONS", MemberRaft::hasRegions),
-                    new Field("region_count", "REGIONS", MemberRaft::regionCount));
+                    new Field("NAME", Row::name),
+                    new Field("ROLE", Row::role),
+                    new Field("TERM", Row::term),
+                    new Field("VOTE", Row::vote),
+                    new Field("LEADER", Row::raftLeader),
+                    new Field("CONTACT (MS)", Row::lastContactMs),
+                    new Field("LAST INDEX", Row::lastIndex),
+                    new Field("COMMITTED", Row::commitIndex),
+                    new Field("APPLIED", Row::appliedIndex),
+                    new Field("SNAPSHOT", Row::snapshotIndex),
+                    new Field("STORAGE", Row::storage),
+                    new Field("HAS REGIONS", Row::hasRegions),
+                    new Field("REGIONS", Row::regionCount));
 
     static CommandNode node() {
         return CommandNode.command("status", "Shows each member's Raft state.", MemberStatus::show)
@@ -51,7 +64,8 @@ record MemberStatus(List<MemberRaft> members) implements TableView {
 
     private static void show(Invocation call) {
         Connection connection = call.settings().connection();
-        List<MemberRaft> members = MemberRaft.readAll(connection, MemberStates.read(connection));
+        MemberStates states = MemberStates.read(connection);
+List<Row> members = states.withRaftStates(connection).stream().map(member -> Row.of(states, member)).toList();
         call.show(new MemberStatus(members));
         members.stream()
                 .filter(member -> !member.problem().isEmpty())
@@ -60,14 +74,7 @@ record MemberStatus(List<MemberRaft> members) implements TableView {
 
     @Override
     public Object tree() {
-        List<Map<String, Object>> records = new ArrayList<>();
-        for (MemberRaft member : members) {
-            Map<String, Object> record = new LinkedHashMap<>();
-            FIELDS.forEach(field -> record.put(field.json(), field.value().apply(member)));
-            record.put("problem", member.problem());
-            records.add(record);
-        }
-        return records;
+        return Json.tree(members);
     }
 
     @Override
@@ -93,7 +100,7 @@ record MemberStatus(List<MemberRaft> members) implements TableView {
         return new Table(rows.get(0), rows.subList(1, rows.size())).text(screen.columns(), paint);
     }
 
-    private static String cell(Field field, MemberRaft member) {
+    private static String cell(Field field, Row member) {
         Object value = field.value().apply(member);
         if (value instanceof Boolean yes) {
             return yes ? "yes" : "no";

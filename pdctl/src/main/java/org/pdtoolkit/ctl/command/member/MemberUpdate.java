@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Peers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,7 +26,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.command.member.RunningMembers.Running;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
-import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * {@code member update}: stores new peer URLs for members. Members that already run at their new
@@ -129,7 +129,7 @@ final class MemberUpdate {
         Set<String> ids = new HashSet<>(Membership.unhealthyIds(call.client()));
         running.all().stream()
                 .filter(process -> !process.view().hasLeader())
-                .forEach(process -> ids.add(process.view().id()));
+                .forEach(process -> ids.add(process.view().memberId()));
         for (Listed member : listed.members()) {
             running.withId(member.id())
                     .map(process -> Set.copyOf(process.configuredUrls()))
@@ -162,7 +162,7 @@ final class MemberUpdate {
     private void check() {
         requireQuorum();
         arrived.stream()
-                .filter(process -> isOutdatedAnywhere(process.view().id()))
+                .filter(process -> isOutdatedAnywhere(process.view().memberId()))
                 .forEach(running::requireOnlyProcess);
         for (Listed member : listed.members()) {
             List<String> own = wanted.getOrDefault(member.id(), member.peerUrls());
@@ -264,9 +264,9 @@ final class MemberUpdate {
 
     private void redirect() {
         Map<String, String> urls = new LinkedHashMap<>();
-        arrived.forEach(at -> urls.put(at.view().id(), String.join(",", at.configuredUrls())));
+        arrived.forEach(at -> urls.put(at.view().memberId(), String.join(",", at.configuredUrls())));
         if (urls.keySet().stream().anyMatch(this::isOutdatedAnywhere)) {
-            running.all().forEach(process -> process.view().redirect(process.client(), urls));
+            running.all().forEach(process -> process.client().call(new Request("announce the new peer URLs", RaftApi.REDIRECT_PEERS, Json.compact(urls)).local().withHeader("PD-Member-ID", process.view().memberId())));
         }
     }
 
@@ -310,22 +310,22 @@ final class MemberUpdate {
     private List<String> leaderless() {
         boolean led =
                 running.all().stream()
-                        .flatMap(process -> PeerView.read(process.client()).stream())
-                        .anyMatch(PeerView::hasLeader);
+                        .flatMap(process -> PeerLinks.of(process.client()).stream())
+                        .anyMatch(Peers::hasLeader);
         return led ? List.of() : running.all().stream().map(at -> at.self().label()).toList();
     }
 
     private List<String> lagging() {
         return arrived.stream()
                 .filter(process ->
-                        PeerView.read(process.client()).filter(this::isCurrent).isEmpty())
+                        PeerLinks.of(process.client()).filter(this::isCurrent).isEmpty())
                 .map(process -> process.self().label())
                 .toList();
     }
 
-    private boolean isCurrent(PeerView view) {
+    private boolean isCurrent(Peers view) {
         return view.hasLeader()
-                && view.peers().stream()
+                && view.members().stream()
                         .filter(peer -> wanted.containsKey(peer.id()))
                         .allMatch(peer -> peer.isStoredAs(wanted.get(peer.id())));
     }

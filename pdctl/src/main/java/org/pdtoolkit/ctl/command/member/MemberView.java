@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +15,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -27,7 +28,7 @@ import org.pdtoolkit.ctl.render.TableView;
  */
 record MemberView(String body, PdClient client) implements TableView {
     static MemberView read(PdClient client) {
-        return new MemberView(client.get("get the members", Members.PATH).body(), client);
+        return new MemberView(client.call("get the members", MemberApi.MEMBERS).body(), client);
     }
 
     @Override
@@ -42,11 +43,11 @@ record MemberView(String body, PdClient client) implements TableView {
 
     @Override
     public Table table() {
-        Members list = Members.parse(body);
+        Members list = Json.read(MemberApi.MEMBERS, body);
         MemberConditions known = MemberConditions.read(client);
         List<List<String>> rows = new ArrayList<>();
-        List<Members.Member> members = new ArrayList<>(list.members());
-        members.sort(Comparator.comparing(Members.Member::name));
+        List<MemberApi.Member> members = new ArrayList<>(list.members());
+        members.sort(Comparator.comparing(MemberApi.Member::name));
         Connection quick = client.connection().withTimeout(Duration.ofSeconds(1));
         List<String> releases = ParallelReads.map(members, member -> release(quick, member));
         // pd-server has only the version that it announces, which on pd-node is a setting.
@@ -55,7 +56,7 @@ record MemberView(String body, PdClient client) implements TableView {
                         || Cancellation.orElse(() -> ServerProgram.of(client), null)
                                 != ServerProgram.PD_SERVER;
         for (int i = 0; i < members.size(); i++) {
-            Members.Member member = members.get(i);
+            MemberApi.Member member = members.get(i);
             rows.add(
                     List.of(
                             member.name().isEmpty() ? "(not started)" : member.name(),
@@ -85,7 +86,7 @@ record MemberView(String body, PdClient client) implements TableView {
         if (table.headings().contains("PROBLEM")) {
             // Only its id can name a member that has not started.
             boolean unnamed =
-                    Members.parse(body).members().stream()
+                    Json.read(MemberApi.MEMBERS, body).members().stream()
                             .anyMatch(member -> member.name().isEmpty());
             table =
                     table.fitting(
@@ -98,7 +99,7 @@ record MemberView(String body, PdClient client) implements TableView {
         return table.text(screen.columns(), paint);
     }
 
-    private static String release(Connection connection, Members.Member member) {
+    private static String release(Connection connection, MemberApi.Member member) {
         List<Endpoint> endpoints = MemberReport.endpoints(member.clientUrls());
         return endpoints.isEmpty()
                 ? ""
@@ -109,7 +110,7 @@ record MemberView(String body, PdClient client) implements TableView {
                         "");
     }
 
-    private static String role(Members list, Members.Member member, MemberConditions known) {
+    private static String role(Members list, MemberApi.Member member, MemberConditions known) {
         if (known.isUnhealthy(member.id())) {
             return "UNHEALTHY";
         }

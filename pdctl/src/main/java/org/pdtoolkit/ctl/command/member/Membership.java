@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Peers;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,9 +14,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.model.MemberHealth;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
-import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * The Raft membership, which unlike PD's member list distinguishes learners from voters. Also
@@ -45,16 +45,14 @@ record Membership(List<Listed> members) {
     }
 
     /** Returns one member's own list, which may be out of date. */
-    static Membership of(PeerView view) {
+    static Membership of(Peers view) {
         return new Membership(
-                view.peers().stream()
+                view.members().stream()
                         .map(peer ->
                                 new Listed(
-                                        peer.id(),
+                                        peer.memberId(),
                                         peer.name(),
-                                        peer.storedUrls(),
-                                        peer.clientUrls(),
-                                        peer.learner()))
+                                        peer.peerUrls().stream().sorted().toList(), peer.clientUrls().stream().sorted().toList(), peer.isLearner()))
                         .sorted(Comparator.comparing(Listed::name))
                         .toList());
     }

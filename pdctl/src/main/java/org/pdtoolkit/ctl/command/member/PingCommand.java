@@ -48,7 +48,7 @@ public final class PingCommand {
     }
 
     private static Response ping(PdClient client) {
-        return client.getLocal("ping PD", "/pd/api/v1/ping");
+        return client.callLocal("ping PD", MemberApi.PING);
     }
 
     private static int count(String text) {

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Peers;
+import org.pdtoolkit.api.RaftApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -14,7 +16,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
-import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * The processes that respond at the given addresses and at the stored client URLs. They belong to
@@ -27,13 +28,13 @@ final class RunningMembers {
      * @param history the id of the history of its data; empty if it has none yet
      */
     record Running(
-            Endpoint endpoint, PdClient client, PeerView view, String clusterId, String history) {
-        PeerView.Peer self() {
+            Endpoint endpoint, PdClient client, Peers view, String clusterId, String history) {
+        RaftApi.PeerLink self() {
             return view.self().orElseThrow();
         }
 
         List<String> configuredUrls() {
-            return self().configuredUrls();
+            return self().announcedPeerUrls().stream().sorted().toList();
         }
 
         private boolean sharesCluster(Running other) {
@@ -103,7 +104,7 @@ final class RunningMembers {
         PdClient client = new PdClient(connection.withEndpoints(List.of(endpoint)));
         try {
             return new Attempt(
-                    PeerView.read(client)
+                    PeerLinks.of(client)
                             .filter(view -> view.self().isPresent())
                             .map(view -> identify(endpoint, client, view)),
                     null);
@@ -113,7 +114,7 @@ final class RunningMembers {
         }
     }
 
-    private static Running identify(Endpoint endpoint, PdClient client, PeerView view) {
+    private static Running identify(Endpoint endpoint, PdClient client, Peers view) {
         MemberIdentity identity = MemberIdentity.readLocal(client);
         return new Running(
                 endpoint, client, view, identity.raftClusterId(), identity.history().id());
@@ -124,7 +125,7 @@ final class RunningMembers {
     }
 
     private void add(Running running) {
-        Running known = byId.putIfAbsent(running.view().id(), running);
+        Running known = byId.putIfAbsent(running.view().memberId(), running);
         if (known != null && !known.configuredUrls().equals(running.configuredUrls())) {
             throw copied(running, "at " + known.endpoint());
         }
@@ -133,15 +134,15 @@ final class RunningMembers {
     /** Throws if a member is connected to another process with the id of {@code moved}. */
     void requireOnlyProcess(Running moved) {
         for (Running other : all()) {
-            Optional<PeerView.Peer> dialled =
-                    other.view().peer(moved.view().id()).filter(PeerView.Peer::connected);
+            Optional<RaftApi.PeerLink> dialled =
+                    other.view().peer(moved.view().memberId()).filter(RaftApi.PeerLink::connected);
             boolean arrives =
                     moved.view()
-                            .peer(other.view().id())
-                            .map(peer -> !peer.configuredUrls().isEmpty())
+                            .peer(other.view().memberId())
+                            .map(peer -> !peer.announcedPeerUrls().isEmpty())
                             .orElse(true);
             if (dialled.isPresent() && !arrives) {
-                throw copied(moved, "at " + String.join(",", dialled.get().storedUrls()));
+                throw copied(moved, "at " + String.join(",", dialled.get().peerUrls()));
             }
         }
     }

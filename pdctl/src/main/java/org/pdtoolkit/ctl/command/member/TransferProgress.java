@@ -1,13 +1,13 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.Optional;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberRaft;
+import org.pdtoolkit.api.RaftApi.RaftState;
 import org.pdtoolkit.ctl.model.MemberReport;
-import org.pdtoolkit.ctl.model.Members;
 
 /** Says what a leader transfer is waiting for, while its request takes longer than usual. */
 final class TransferProgress implements AutoCloseable {
@@ -51,7 +51,7 @@ final class TransferProgress implements AutoCloseable {
 
     private Optional<String> waitingFor() {
         return read(members.leader())
-                .map(MemberRaft::succession)
+                .map(RaftState::succession)
                 .flatMap(succession ->
                         succession.candidates().stream()
                                 .filter(one -> target.isEmpty() || one.name().equals(target))
@@ -71,13 +71,13 @@ final class TransferProgress implements AutoCloseable {
                 .orElse("");
     }
 
-    private Optional<MemberRaft> read(String name) {
+    private Optional<RaftState> read(String name) {
         return members.members().stream()
                 .filter(member -> member.name().equals(name) && !member.clientUrls().isEmpty())
                 .findFirst()
                 .map(member -> MemberReport.endpoints(member.clientUrls()))
                 .map(call.settings().connection()::withEndpoints)
-                .map(connection -> MemberRaft.read(new PdClient(connection)));
+                .map(connection -> new PdClient(connection).getLocal("get the Raft state", RaftApi.STATE));
     }
 
     private synchronized void note(String text) {

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.api.GcApi.SafePoints;
+import org.pdtoolkit.api.GcApi;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.util.ArrayList;
@@ -16,7 +18,6 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderRpc;
-import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.units.PdRelease;
 
@@ -47,48 +48,56 @@ final class ClusterRecord {
     static final String SCHEDULERS = "schedulers";
     static final String SCHEDULER_SETTINGS = "scheduler settings";
 
-    private static final String GROUPS_API = "/resource-manager/api/v1/config/groups";
-    private static final String KEYSPACES_API = "/pd/api/v2/keyspaces?limit=1000&page_token=";
+
+
     private static final int LOGICAL_BITS = 18;
 
     private ClusterRecord() {}
 
-    static boolean isRecord(Object tree) {
-        return Stream.of(CLUSTER_ID, TIMESTAMP, ID)
-                        .allMatch(name -> Json.field(tree, name) instanceof JsonNumber)
-                && Json.field(tree, SETTINGS) instanceof Map
-                && Json.field(tree, SAFE_POINTS) instanceof Map<?, ?> points
-                && points.values().stream()
-                        .allMatch(point -> Json.field(point, "safe_point") instanceof JsonNumber);
-    }
+    /** The parts of a record that are not compared item by item, or that need their meaning. */
+record Facts(@Named(CLUSTER_ID) @Unsigned long clusterId, @Unsigned long timestamp, @Unsigned long id, Map<String, Object> settings, @Named(SAFE_POINTS) Map<String, Point> safePoints, @Added Map<String, Member> members, @Added @Named(UNSTARTED) List<Object> unstarted, @Added List<String> routes, @Added List<String> unreported) {}
+
+/** A started member. */
+record Member(@Omitted List<String> clientUrls, @Omitted List<String> peerUrls, @Omitted int leaderPriority) {}
+
+/** A safe point. Only that of a service expires. */
+record Point(@Unsigned long safePoint, @Nullable Long expiredAt) {}
+
+/**
+     * Returns the facts of a record that was read from a file.
+     *
+     * @throws CtlException if it is no record
+     */
+static Facts facts(Object tree, String file) {
+try {
+return Json.convert(Facts.class, tree);
+} catch (CtlException e) {
+throw CtlException.usage(file + " was not written by 'pdctl migrate record'", "before the move, run: pdctl migrate record before.json");
+}
+}
 
     static Map<String, Object> read(LiveCluster cluster) {
         Map<String, Object> record = new LinkedHashMap<>();
         record.put(CLUSTER_ID, new JsonNumber(cluster.id()));
-        List<?> members = Fields.list(cluster.get(API + "members"), "members");
-        record.put(
-                MEMBERS,
-                index(
-                        started(members),
-                        "name",
-                        member -> pick(member, "client_urls", "peer_urls", "leader_priority")));
-        record.put(UNSTARTED, unstarted(members));
+        Map<Boolean, List<MemberApi.Member>> started = cluster.get(MemberApi.MEMBERS).members().stream().collect(Collectors.partitioningBy(one -> !one.clientUrls().isEmpty()));
+record.put(MEMBERS, index(started.get(true), MemberApi.Member::name, one -> new Member(one.clientUrls(), one.peerUrls(), one.leaderPriority())));
+record.put(UNSTARTED, started.get(false).stream().map(MemberApi.Member::peerUrls).toList());
+record Labels(long index, List<RuleApi.RegionLabel> labels, String ruleType, List<RuleApi.Range> data) {}
         record.put("stores", stores(cluster));
         record.put("rules", rules(cluster));
         record.put(
                 "label rules",
                 index(
-                        cluster.list(API + "config/region-label/rules"),
-                        "id",
-                        rule -> pick(rule, "index", "labels", "rule_type", "data")));
+                        cluster.list(RuleApi.LABEL_RULES),
+                        RuleApi.RegionLabelRule::id, rule -> new Labels(rule.index(), rule.labels(), rule.ruleType(), rule.data())));
         record.put(SETTINGS, ClusterConfig.settings(cluster.config()));
         schedulers(cluster, record);
         record.put(KEYSPACES, keyspaces(cluster));
         record.put(
                 RESOURCE_GROUPS,
-                index(cluster.list(GROUPS_API), "name", ClusterRecord::resourceGroup));
+                index(cluster.list(ResourceApi.GROUPS), ResourceApi.ResourceGroup::name, ClusterRecord::resourceGroup));
         record.put(UNREPORTED, unreported(cluster));
-        record.put(SAFE_POINTS, safePoints(cluster.safePoints()));
+        record.put(SAFE_POINTS, safePoints(cluster.get(GcApi.SAFE_POINTS)));
         record.put(ROUTES, Routes.missing(cluster).bounds());
         ProtoMessage request = new ProtoMessage().with(2, 1);
         ProtoMessage timestamp =
@@ -98,16 +107,15 @@ final class ClusterRecord {
                 JsonNumber.unsigned(timestamp.number(1) << LOGICAL_BITS | timestamp.number(2)));
         ProtoMessage id =
                 LeaderRpc.call(cluster.client(), "allocate an id", "AllocID", new ProtoMessage());
-        record.put(ID, JsonNumber.unsigned(id.number(2)));
-        return record;
+        record.put(ID, JsonNumber.unsigned(id.number(2))); return Json.fields(Json.tree(record));
     }
 
     private static List<String> unreported(LiveCluster cluster) {
         List<String> sections = new ArrayList<>();
-        if (cluster.find(KEYSPACES_API) == null) {
+        if (!cluster.serves(keyspacePage(""))) {
             sections.add(KEYSPACES);
         }
-        if (cluster.find(GROUPS_API) == null) {
+        if (!cluster.serves(ResourceApi.GROUPS)) {
             sections.add(RESOURCE_GROUPS);
         }
         // In a later release, a missing response means that the leader is still loading.
@@ -118,129 +126,75 @@ final class ClusterRecord {
         return old ? sections : List.of();
     }
 
-    private static List<?> started(List<?> members) {
-        return members.stream().filter(one -> !Json.list(one, "client_urls").isEmpty()).toList();
-    }
 
-    private static List<?> unstarted(List<?> members) {
-        return members.stream()
-                .filter(one -> Json.list(one, "client_urls").isEmpty())
-                .map(one -> Json.list(one, "peer_urls"))
-                .toList();
-    }
+
+
 
     private static Map<String, Object> stores(LiveCluster cluster) {
-        Map<String, Object> stores = new TreeMap<>();
-        for (StoreStatus item : StoreStatus.list(cluster.find(API + "stores"))) {
-            String id = item.idText();
-            Map<String, Object> store = pick(item.meta(), "address", "labels", "state", "version");
-            store.putAll(pick(item.status(), "leader_weight", "region_weight"));
-            store.put("limit", Json.field(cluster.find(API + "stores/limit"), id));
-            stores.put(id, store);
-        }
-        return stores;
-    }
+record Store(String address, @Omitted List<StoreApi.Label> labels, @Omitted int state, @Omitted String version, double leaderWeight, double regionWeight, StoreApi.Limit limit) {}
+return index(cluster.find(StoreApi.STORES).map(StoreApi.Stores::stores).orElse(List.of()).stream().map(StoreStatus::new).toList(), StoreStatus::idText, one -> new Store(one.address(), one.meta().labels(), one.meta().state(), one.meta().version(), one.status().leaderWeight(), one.status().regionWeight(), cluster.find(StoreApi.LIMITS).orElse(Map.of()).get(one.idText())));
+}
 
     private static Map<String, Object> rules(LiveCluster cluster) {
-        Map<String, Object> rules = new TreeMap<>();
-        Object replication = Json.field(cluster.config(), "replication");
-        if (!ClusterConfig.placementRulesEnabled(replication)) {
-            return rules;
-        }
-        for (Object bundle : cluster.list(API + "config/placement-rule")) {
-            String group = Fields.text(bundle, "group_id");
-            rules.put(group, pick(bundle, "group_index", "group_override"));
-            for (Object rule : Fields.list(bundle, "rules")) {
-                rules.put(
-                        group + "/" + Json.text(rule, "id"),
-                        pick(
-                                rule,
-                                "index",
-                                "override",
-                                "start_key",
-                                "end_key",
-                                "role",
-                                "is_witness",
-                                "count",
-                                "label_constraints",
-                                "location_labels",
-                                "isolation_level"));
-            }
-        }
-        return rules;
-    }
+record Group(long groupIndex, boolean groupOverride) {}
+Map<String, Object> rules = new TreeMap<>();
+if (cluster.settings().replication().enablePlacementRules()) {
+for (RuleApi.Bundle bundle : cluster.list(RuleApi.BUNDLES)) {
+rules.put(bundle.groupId(), new Group(bundle.groupIndex(), bundle.groupOverride()));
+bundle.rules().forEach(rule -> rules.put(bundle.groupId() + "/" + rule.id(), rule.content()));
+}
+}
+return rules;
+}
 
     private static void schedulers(LiveCluster cluster, Map<String, Object> record) {
         Map<String, Object> names = new TreeMap<>();
         Map<String, Object> settings = new TreeMap<>();
-        for (Object item : cluster.list(API + "schedulers")) {
-            String name = String.valueOf(item);
+        for (String name : cluster.list(SchedulingApi.SCHEDULERS)) {
             names.put(name, true);
-            addFields(
-                    settings,
-                    name,
-                    cluster.find(API + "scheduler-config/" + ApiCommands.segment(name) + "/list"));
+            Route<?> route = SchedulingApi.CONFIG.at(name);
+if (cluster.serves(route)) {
+Json.fields(ClusterConfig.parse(cluster.body(route))).forEach((key, value) -> settings.put(name + "." + key, value));
+}
         }
         record.put(SCHEDULERS, names);
         record.put(SCHEDULER_SETTINGS, settings);
     }
 
-    private static Map<String, Object> keyspaces(LiveCluster cluster) {
-        Map<String, Object> keyspaces = new TreeMap<>();
-        String token = "";
-        do {
-            Object page = cluster.find(KEYSPACES_API + ApiCommands.segment(token));
-            keyspaces.putAll(
-                    index(
-                            page == null ? List.of() : Fields.list(page, "keyspaces"),
-                            "name",
-                            keyspace -> pick(keyspace, "id", "state", "config")));
-            token = Json.text(page, "next_page_token");
-        } while (!token.isEmpty());
-        return keyspaces;
-    }
+    private static Route<KeyspaceApi.Keyspaces> keyspacePage(String token) {
+return KeyspaceApi.KEYSPACES.query("limit=1000&page_token=" + Route.encode(token));
+}
 
-    private static Object resourceGroup(Object group) {
-        Map<String, Object> fields =
-                pick(group, "mode", "priority", "runaway_settings", "background_settings");
-        fields.put(
-                "r_u",
-                Json.field(Json.field(Json.field(group, "r_u_settings"), "r_u"), "settings"));
-        return fields;
-    }
+private static Map<String, Object> keyspaces(LiveCluster cluster) {
+record Keyspace(long id, String state, @Omitted Map<String, String> config) {}
+Map<String, Object> keyspaces = new TreeMap<>();
+String token = "";
+do {
+KeyspaceApi.Keyspaces page = cluster.find(keyspacePage(token)).orElse(new KeyspaceApi.Keyspaces(List.of(), ""));
+page.keyspaces().forEach(one -> keyspaces.put(one.name(), new Keyspace(one.id(), one.state(), one.config())));
+token = page.nextPageToken();
+} while (!token.isEmpty());
+return keyspaces;
+}
+
+    private static Object resourceGroup(ResourceApi.ResourceGroup group) {
+record Group(long mode, long priority, @Nullable Object runawaySettings, @Nullable Object backgroundSettings, Object rU) {}
+return new Group(group.mode(), group.priority(), group.runawaySettings(), group.backgroundSettings(), Optional.ofNullable(group.rUSettings()).map(ResourceApi.RequestUnits::rU).map(ResourceApi.TokenBucket::settings).orElse(null));
+}
 
     private static Map<String, Object> safePoints(SafePoints all) {
-        Map<String, Object> points = new TreeMap<>();
-        for (SafePoints.Service service : all.services()) {
-            Map<String, Object> point = new LinkedHashMap<>();
-            point.put("safe_point", JsonNumber.unsigned(service.ts()));
-            point.put("expired_at", JsonNumber.unsigned(service.expiredAt()));
-            points.put("service " + service.id(), point);
-        }
-        points.put("GC", Map.of("safe_point", JsonNumber.unsigned(all.gc())));
-        return points;
-    }
+Map<String, Object> points = index(all.serviceGcSafePoints(), one -> "service " + one.serviceId(), one -> new Point(one.safePoint(), one.expiredAt()));
+points.put("GC", new Point(all.gcSafePoint(), null));
+return points;
+}
 
-    private static Map<String, Object> index(
-            List<?> items, String key, Function<Object, Object> value) {
-        Map<String, Object> indexed = new TreeMap<>();
-        items.forEach(item -> indexed.put(Fields.text(item, key), value.apply(item)));
-        return indexed;
-    }
+    private static <T> Map<String, Object> index(List<T> items, Function<T, String> key, Function<T, Object> value) {
+Map<String, Object> indexed = new TreeMap<>();
+items.forEach(item -> indexed.put(key.apply(item), value.apply(item)));
+return indexed;
+}
 
-    private static Map<String, Object> pick(Object tree, String... names) {
-        Map<String, Object> picked = new LinkedHashMap<>();
-        for (String name : names) {
-            if (Json.field(tree, name) != null) {
-                picked.put(name, Json.field(tree, name));
-            }
-        }
-        return picked;
-    }
 
-    private static void addFields(Map<String, Object> target, String prefix, Object tree) {
-        if (tree instanceof Map<?, ?> fields) {
-            fields.forEach((name, value) -> target.put(prefix + "." + name, value));
-        }
-    }
+
+
 }

@@ -79,11 +79,9 @@ final class DiscardCheck {
         if (!Files.exists(inspection)) {
             return Files.exists(wal) ? Optional.of(EtcdWal.leaderTerm(wal)) : Optional.empty();
         }
-        Object facts = Json.parse(Files.readString(inspection));
-        Object log = Fields.object(facts, "log");
-        long base = Fields.unsigned(log, "base_term");
-        long applied = Fields.unsigned(Fields.object(facts, "applied"), "term");
-        long term = Math.max(applied, Math.max(base, Fields.unsigned(log, "last_term")));
+        Inspection facts = Json.read(Inspection.class, Files.readString(inspection));
+long base = facts.log().baseTerm();
+long term = Math.max(facts.applied().term(), Math.max(base, facts.log().lastTerm()));
         if (term <= RESTORED_TERM && base != RESTORED_TERM) {
             throw new IOException("it does not come from a restore");
         }

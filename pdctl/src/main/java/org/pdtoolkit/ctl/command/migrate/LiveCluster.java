@@ -1,5 +1,8 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.api.GcApi.SafePoints;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,14 +20,12 @@ import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
-import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** Reads a running cluster of either program, and caches the responses. */
 final class LiveCluster {
     private final PdClient client;
-    private final Map<String, Object> responses = new HashMap<>();
+    private final Map<String, String> responses = new HashMap<>();
     private MemberStates states;
     private Object config;
     private ServerProgram program;
@@ -43,8 +44,7 @@ final class LiveCluster {
 
     /** Returns the cluster id as an unsigned decimal. */
     String id() {
-        return Long.toUnsignedString(
-                Fields.unsigned(Fields.object(get(Members.PATH), "header"), "cluster_id"));
+        return get(MemberApi.MEMBERS).clusterId();
     }
 
     boolean isPdNode() {
@@ -60,15 +60,15 @@ final class LiveCluster {
 
     /** Returns the version that the cluster announces, or an empty string. */
     String version() {
-        return Json.text(find("/pd/api/v1/version"), "version");
+        return find(MemberApi.VERSION).map(MemberApi.Version::version).orElse("");
     }
 
     /** Returns the versions of the leader and of all members, which differ during an upgrade. */
     List<String> versions() {
         return Stream.concat(
                         Stream.of(version()),
-                        Members.of(get(Members.PATH)).members().stream()
-                                .map(Members.Member::version)
+                        get(MemberApi.MEMBERS).members().stream()
+                                .map(MemberApi.Member::binaryVersion)
                                 .filter(version -> !version.isEmpty()))
                 .distinct()
                 .toList();
@@ -102,7 +102,7 @@ final class LiveCluster {
     /** Returns the PD leader's configuration. A follower of pd-server returns outdated settings. */
     Object config() {
         if (config == null) {
-            String leader = Json.text(Json.field(get("/pd/api/v1/members"), "leader"), "name");
+            String leader = Optional.ofNullable(get(MemberApi.MEMBERS).pdLeader()).map(MemberApi.Member::name).orElse("");
             config =
                     configOf(
                             members().stream()
@@ -124,41 +124,47 @@ final class LiveCluster {
     Object configOf(MemberStates.Member member) {
         Connection connection = client.connection().withEndpoints(member.endpoints());
         String what = "get the configuration of " + member.label();
-        return Json.parse(new PdClient(connection).getLocal(what, "/pd/api/v1/config").body());
+        return new PdClient(connection).getLocal(what, ConfigApi.ALL.raw());
     }
 
-    Object get(String path) {
-        return responses.computeIfAbsent(
-                path, key -> ClusterConfig.parse(client.get("get " + path, path).body()));
-    }
+    <T> T get(Route<T> route) {
+return Json.read(route, body(route));
+}
 
-    /** Returns {@code null} if the server lacks the endpoint, or no store has joined yet. */
-    Object find(String path) {
-        try {
-            return get(path);
-        } catch (CtlException e) {
-            if (e.exit() == ExitCode.NOT_FOUND
-                    || e.hasStatus(404, 406)
-                    || e.is(Reason.NOT_BOOTSTRAPPED)) {
-                return null;
-            }
-            throw e;
-        }
-    }
+String body(Route<?> route) {
+return responses.computeIfAbsent(route.path(), path -> client.call("get " + path, route).body());
+}
+
+/** Returns the settings of {@link #config} that pdctl interprets. */
+ConfigApi.Config settings() {
+return Json.convert(ConfigApi.Config.class, config());
+}
+
+    /** Like {@link #get}, but returns empty if the server lacks the endpoint, the object or stores. */
+<T> Optional<T> find(Route<T> route) {
+return serves(route) ? Optional.ofNullable(get(route)) : Optional.empty();
+}
+
+boolean serves(Route<?> route) {
+try {
+body(route);
+return true;
+} catch (CtlException e) {
+if (e.exit() == ExitCode.NOT_FOUND || e.hasStatus(404, 406) || e.is(Reason.NOT_BOOTSTRAPPED)) {
+return false;
+}
+throw e;
+}
+}
 
     /** Returns the list of {@link #find}, or an empty list if there is no response. */
-    List<?> list(String path) {
-        return Fields.items(find(path));
-    }
+    <T> List<T> list(Route<List<T>> route) {
+return find(route).orElse(List.of());
+}
 
-    /** Returns a flag in the response of {@link #find}, or false if there is no response. */
-    boolean flag(String path, String name) {
-        return find(path) != null && Fields.flag(find(path), name);
-    }
 
-    SafePoints safePoints() {
-        return SafePoints.of(get(SafePoints.PATH));
-    }
+
+
 
     /** Calls a read-only method of etcd's API that takes no arguments. */
     ProtoMessage etcd(String method) {

@@ -36,7 +36,7 @@ record MemberSettings(Object config, Object defaults) {
     private static final List<String> RAFT_TIMING = List.of("tick-interval", "election-interval");
 
     static MemberSettings of(LiveCluster cluster, Object config) {
-        return new MemberSettings(config, cluster.get("/pd/api/v1/config/default"));
+        return new MemberSettings(config, cluster.get(ConfigApi.DEFAULTS.raw()));
     }
 
     /** Returns the value of a dotted key, or null. */
@@ -83,7 +83,7 @@ record MemberSettings(Object config, Object defaults) {
     private static Object at(Object tree, String dottedKey) {
         Object value = tree;
         for (String name : dottedKey.split("\\.", -1)) {
-            value = Json.field(value, name);
+            value = Json.fields(value).get(name);
         }
         return value;
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,13 +21,12 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code migrate}: checks, plans and verifies a move between pd-server and pd-node. */
 public final class MigrateCommand {
     private static final String DEFAULT_HEAP = "2GiB";
-    private static final String PRIORITY = "leader_priority";
+
     private static final long POLL_MILLIS = 1_000;
 
     /** Includes FAILED, because pd-server reports a lost leadership in many forms. */
@@ -150,20 +150,14 @@ public final class MigrateCommand {
     /** Priorities are stored by member id, and a restore assigns new ids. */
     private static void setPriorities(Invocation call) {
         String file = UserFiles.expandHome(call, call.argument(0));
-        Object before = Json.field(Json.parse(JsonFile.read(file).text()), ClusterRecord.MEMBERS);
+        Map<String, ClusterRecord.Member> before = ClusterRecord.facts(Json.parse(JsonFile.read(file).text()), file).members();
         List<String> skipped = call.arguments().subList(1, call.arguments().size());
-        for (Object member : Json.list(new LiveCluster(call).get(Members.PATH), "members")) {
-            String name = Json.text(member, "name");
-            String priority = Json.text(Json.field(before, name), PRIORITY);
+        for (MemberApi.Member member : call.client().members().members()) { String name = member.name(); int priority = before.containsKey(name) ? before.get(name).leaderPriority() : 0;
             // A priority that has been set since the move wins.
             if (!skipped.contains(name)
-                    && !priority.matches("0?")
-                    && Json.text(member, PRIORITY).matches("0?")) {
+                    && priority != 0 && member.leaderPriority() == 0) {
                 call.client()
-                        .post(
-                                "set the leader priority",
-                                Members.PATH + "/name/" + name,
-                                "{\"leader-priority\":" + priority + "}");
+                        .call("set the leader priority", MemberApi.SET_PRIORITY.at(name), new MemberApi.Priority(priority));
             }
         }
         call.success(Map.of());
@@ -258,11 +252,7 @@ public final class MigrateCommand {
         Duration limit = Poller.limit(call, Duration.ZERO);
         String file = UserFiles.expandHome(call, call.argument(0));
         Object before = Json.parse(JsonFile.read(file).text());
-        if (!ClusterRecord.isRecord(before)) {
-            throw CtlException.usage(
-                    file + " was not written by 'pdctl migrate record'",
-                    "before the move, run: pdctl migrate record before.json");
-        }
+        ClusterRecord.facts(before, file);
         GrpcDryRun.stopBefore(call, "allocate an id", "pdpb.PD/AllocID", null);
         CheckReport report = throughFailover(call, limit, () -> compare(call, before));
         if (report.count(CheckReport.Verdict.FAILED) > 0 && wait != null) {

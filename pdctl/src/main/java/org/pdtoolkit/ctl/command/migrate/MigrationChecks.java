@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.io.IOException;
@@ -23,8 +25,7 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
-import org.pdtoolkit.ctl.model.SafePoints.Service;
+import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
@@ -152,10 +153,10 @@ final class MigrationChecks {
 
     private void jobs() {
         String wait = "wait until the job has finished, because it fails when PD pauses";
-        for (Service point : cluster.safePoints().services()) {
-            if (point.id().matches("(br|lightning)-.*") && point.ttlSeconds(Instant.now()) > 0) {
+        for (ServiceSafePoint point : cluster.get(GcApi.SAFE_POINTS).serviceGcSafePoints()) {
+            if (point.serviceId().matches("(br|lightning)-.*") && point.ttlSeconds(Instant.now()) > 0) {
                 report.failed(
-                        "jobs", "BR or Lightning holds the GC safe point " + point.id(), wait);
+                        "jobs", "BR or Lightning holds the GC safe point " + point.serviceId(), wait);
             }
         }
         TemporarySettings temporary = TemporarySettings.read(cluster.client());
@@ -171,46 +172,46 @@ final class MigrationChecks {
                             + String.join(", ", names),
                     wait);
         }
-        for (Object rule : cluster.list(API + "config/region-label/rules")) {
-            if (Fields.list(rule, "labels").stream().anyMatch(MigrationChecks::pausesScheduling)) {
+        for (RuleApi.RegionLabelRule rule : cluster.list(RuleApi.LABEL_RULES)) {
+            if (rule.labels().stream().anyMatch(MigrationChecks::pausesScheduling)) {
                 report.failed(
                         "jobs",
                         "an import has paused scheduling with the label rule "
-                                + Json.text(rule, "id"),
+                                + rule.id(),
                         wait);
             }
         }
         for (String marker : List.of("snapshot-recovering", "pitr-restore-mode")) {
-            if (cluster.flag(API + "admin/cluster/markers/" + marker, "marked")) {
+            if (cluster.find(AdminApi.MARKER.at(marker)).filter(AdminApi.Marker::marked).isPresent()) {
                 report.failed("jobs", "a restore has set the marker " + marker, wait);
             }
         }
-        List<?> stages = cluster.list(API + "admin/unsafe/remove-failed-stores/show");
-        String stage = stages.isEmpty() ? "" : Fields.text(stages.getLast(), "info");
+        List<AdminApi.RecoveryStage> stages = cluster.list(AdminApi.RECOVERY);
+        String stage = stages.isEmpty() ? "" : stages.getLast().info();
         if (!stage.matches("(?is)|no on-going.*|unsafe recovery (finished|failed).*")) {
             report.failed("jobs", "an unsafe recovery is running: " + stage, wait);
         }
     }
 
-    private static boolean pausesScheduling(Object label) {
-        return Json.text(label, "key").equals("schedule") && !Json.text(label, "ttl").isEmpty();
+    private static boolean pausesScheduling(RuleApi.RegionLabel label) {
+        return label.key().equals("schedule") && !label.ttl().isEmpty();
     }
 
     /**
      * pd-server never updates the copies that pd-node makes of a keyspace's service safe points.
      */
     private void safePointCopies() {
-        List<Service> points = cluster.safePoints().services();
+        List<ServiceSafePoint> points = cluster.get(GcApi.SAFE_POINTS).serviceGcSafePoints();
         Set<String> copies = new TreeSet<>();
-        for (Service point : points) {
-            String service = point.id();
+        for (ServiceSafePoint point : points) {
+            String service = point.serviceId();
             if (service.matches("(?s).+@keyspace-\\d+")) {
                 copies.add(service);
                 copies.add(service.substring(0, service.lastIndexOf('@')));
             }
         }
-        for (Service point : points) {
-            String service = point.id();
+        for (ServiceSafePoint point : points) {
+            String service = point.serviceId();
             if (copies.contains(service) && point.ttlSeconds(Instant.now()) > 0) {
                 report.warning(
                         "safe-points",
@@ -226,7 +227,7 @@ final class MigrationChecks {
     }
 
     private void gcHold() {
-        if (cluster.flag(API + "gc/hold", "held")) {
+        if (cluster.find(GcApi.HOLD).filter(GcApi.Hold::held).isPresent()) {
             report.failed(
                     "gc-hold",
                     "the GC safe point is withheld after a restore or force-new-cluster; pd-server"
@@ -259,15 +260,15 @@ final class MigrationChecks {
 
     private void records() {
         try {
-            for (Object record : UnloadableRecords.find(cluster)) {
-                boolean blocks = Fields.flag(record, "blocks_scheduling");
+            for (UnloadableRecords.Problem record : UnloadableRecords.find(cluster)) {
+                boolean blocks = record.blocksScheduling();
                 report.add(
                         "records",
                         blocks ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
                         "pd-node would not load "
-                                + Json.text(record, "key")
+                                + record.key()
                                 + (blocks ? ", and would stop scheduling: " : ": ")
-                                + Json.text(record, "reason"),
+                                + record.reason(),
                         "set the record again through its API, or delete it",
                         List.of());
             }
@@ -280,7 +281,7 @@ final class MigrationChecks {
     }
 
     private void stores() {
-        if (cluster.find(API + "stores") == null) {
+        if (!cluster.serves(StoreApi.STORES)) {
             return;
         }
         // The two programs keep a maintenance in different records.
@@ -292,8 +293,7 @@ final class MigrationChecks {
                     "finish the work on the store, and end its maintenance",
                     shell.pdctl("store maintenance end", id));
         }
-        for (StoreStatus store : StoreStatus.list(cluster.find(API + "stores"))) {
-            if (store.requireState().isOffline()) {
+        for (StoreStatus store : StoreStatus.readListed(cluster.client())) { if (store.isOffline()) {
                 String id = store.idText();
                 report.failed(
                         "stores",
@@ -353,8 +353,8 @@ final class MigrationChecks {
 
     /** Recognizes TiUP's layout, in which each member has its own directory with a bin in it. */
     private boolean isTiup() {
-        return Members.of(cluster.get(Members.PATH)).members().stream()
-                .map(Members.Member::deployPath)
+        return cluster.get(MemberApi.MEMBERS).members().stream()
+                .map(MemberApi.Member::deployPath)
                 .anyMatch(path -> path.matches("/.+/bin") && !path.matches("/usr(/local)?/bin"));
     }
 
@@ -365,18 +365,14 @@ final class MigrationChecks {
                         .map(key -> key.split("/", -1)[3])
                         .distinct()
                         .toList();
-        if (!services.isEmpty() || cluster.find("/pd/api/v2/ms/members/tso") != null) {
+        if (!services.isEmpty() || cluster.serves(MemberApi.SERVICE_MEMBERS.at("tso"))) {
             report.failed(
                     "features",
                     "PD runs in microservice mode"
                             + (services.isEmpty() ? "" : " with " + String.join(", ", services)),
                     "switch PD to its normal mode and stop the microservices");
         }
-        Object config = cluster.config();
-        String encryption =
-                Json.text(
-                        Json.field(Json.field(config, "security"), "encryption"),
-                        "data-encryption-method");
+        ConfigApi.Config config = cluster.settings(); String encryption = config.encryption();
         if (!Set.of("", "plaintext").contains(encryption)) {
             report.failed(
                     "features",
@@ -384,7 +380,7 @@ final class MigrationChecks {
                     "set security.encryption.data-encryption-method to plaintext, or"
                             + " stay on pd-server");
         }
-        if (Json.text(config, "enable-local-tso").equals("true")) {
+        if (config.enableLocalTso()) {
             report.failed(
                     "features",
                     "enable-local-tso is on, and the two programs encode local"
@@ -402,16 +398,16 @@ final class MigrationChecks {
     }
 
     private void schedulers() {
-        if (cluster.list(API + "schedulers").isEmpty()) {
+        if (cluster.list(SchedulingApi.SCHEDULERS).isEmpty()) {
             report.warning(
                     "schedulers",
                     "not checked: pd-server lists none until it starts scheduling",
                     "wait until the stores have reported to this leader, at most 5 minutes");
         }
-        for (Object name : cluster.list(API + "schedulers")) {
+        for (String name : cluster.list(SchedulingApi.SCHEDULERS)) {
             // The name of a scatter-range scheduler ends with the name of its range.
             String type =
-                    String.valueOf(name)
+                    name
                             .replaceFirst("^scatter-range-.*", "scatter-range-scheduler");
             if (type.equals(PdRelease.SPLIT_BUCKET_NAME)) {
                 report.warning(
@@ -426,20 +422,19 @@ final class MigrationChecks {
                         "schedulers",
                         "pd-node has no " + name,
                         "remove the scheduler",
-                        shell.pdctl("scheduler remove", String.valueOf(name)));
+                        shell.pdctl("scheduler remove", name));
             }
         }
     }
 
     private void settings() {
-        if (Json.text(Json.field(cluster.config(), "pd-server"), "block-safe-point-v1")
-                .equals("true")) {
+        if (cluster.settings().pdServer().blockSafePointV1()) {
             report.warning(
                     "settings",
                     "pd-node ignores block-safe-point-v1, and serves the v1 GC calls",
                     "stop the clients that must not advance the GC safe point");
         }
-        Map<String, Object> defaults = ClusterConfig.settings(cluster.get(API + "config/default"));
+        Map<String, Object> defaults = ClusterConfig.settings(cluster.get(ConfigApi.DEFAULTS.raw()));
         ClusterConfig.settings(cluster.config())
                 .forEach((name, value) -> {
                     boolean known =
@@ -482,8 +477,7 @@ final class MigrationChecks {
     }
 
     private void regionsFit(double heapBytes) {
-        Object counted = cluster.find(API + "regions/count");
-        long regions = counted == null ? 0 : Fields.unsigned(counted, "count");
+        long regions = cluster.find(RegionApi.COUNT).map(RegionApi.RegionCount::count).orElse(0L);
         RegionHeap needed = new RegionHeap(regions, keyBytes);
         long capacity = needed.capacity((long) heapBytes);
         if (needed.outgrows((long) heapBytes)) {
@@ -507,7 +501,7 @@ final class MigrationChecks {
                 back
                         ? List.of("the audit log", "the roles of certificates")
                         : List.of("TiDB Dashboard"));
-        if (!Json.text(Json.field(cluster.config(), "metric"), "address").isEmpty() && !back) {
+        if (!back && cluster.settings().metric() != null && !cluster.settings().metric().address().isEmpty()) {
             lost.add("pushing metrics to a gateway");
         }
         report.warning(
@@ -516,7 +510,7 @@ final class MigrationChecks {
                 back
                         ? "save what you need first"
                         : "if you use the Dashboard, run it as a separate program");
-        for (Object name : cluster.list(API + "schedulers?status=paused")) {
+        for (String name : cluster.list(SchedulingApi.SCHEDULERS.query("status=paused"))) {
             report.warning(
                     "losses",
                     "the pause of " + name + " may end with the move",

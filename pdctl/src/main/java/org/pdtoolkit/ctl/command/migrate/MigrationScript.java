@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.MemberApi;
 import static org.pdtoolkit.ctl.cli.ShellCommands.quoted;
 
 import java.net.URI;
@@ -21,7 +23,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.units.PdRelease;
 
 /** {@code migrate plan}: inserts the description of a cluster into {@code migrate.bash}. */
@@ -138,11 +139,12 @@ final class MigrationScript {
         Object config = cluster.configOf(member);
         String url = member.endpoints().get(0).toString();
         String host = ShellCommands.host(url);
-        String dataDir = Json.text(config, "data-dir");
+        ConfigApi.Config own = Json.convert(ConfigApi.Config.class, config);
+String dataDir = own.dataDir();
         if (!member.name().matches("\\w[\\w.-]*") || host.isEmpty()) {
             throw unusable(
                     member, "its name or host cannot be part of a unit name or an ssh command");
-        } else if (!Json.text(config, "name").equals(member.name())) {
+        } else if (!own.name().equals(member.name())) {
             throw unusable(member, url + " returned the configuration of another member");
         } else if (!dataDir.startsWith("/")) {
             throw unusable(member, "its data-dir '" + dataDir + "' is not an absolute path");
@@ -168,9 +170,9 @@ final class MigrationScript {
     }
 
     private String binDirectory(MemberStates.Member member) {
-        return Members.of(cluster.get(Members.PATH)).members().stream()
+        return cluster.get(MemberApi.MEMBERS).members().stream()
                 .filter(item -> item.name().equals(member.name()))
-                .map(Members.Member::deployPath)
+                .map(MemberApi.Member::deployPath)
                 .filter(path -> path.matches("/.*/bin"))
                 .findFirst()
                 .orElseThrow(() ->

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.ctl.command.migrate.ClusterRecord.Point;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +23,9 @@ final class RecordComparison {
             "stop the cluster's clients, and check which snapshot was restored";
 
     private final PdRelease release;
-    private final Object before;
+    private final ClusterRecord.Facts was;
+private final ClusterRecord.Facts is;
+private final Object before;
     private final Map<String, Object> after;
     private final CheckReport report = new CheckReport("migrate verify");
 
@@ -31,13 +34,16 @@ final class RecordComparison {
         this.release = PdRelease.parse(version).orElse(PdRelease.MASTER);
         this.before = before;
         this.after = after;
+was = Json.convert(ClusterRecord.Facts.class, before);
+is = Json.convert(ClusterRecord.Facts.class, after);
     }
 
     CheckReport run() {
         for (String section : after.keySet()) {
             switch (section) {
-                case ClusterRecord.CLUSTER_ID -> number(section, 0, "is still");
-                case ClusterRecord.TIMESTAMP, ClusterRecord.ID -> number(section, 1, "went up to");
+                case ClusterRecord.CLUSTER_ID -> number(section, was.clusterId(), is.clusterId(), 0, "is still");
+                case ClusterRecord.TIMESTAMP -> number(section, was.timestamp(), is.timestamp(), 1, "went up to");
+case ClusterRecord.ID -> number(section, was.id(), is.id(), 1, "went up to");
                 case ClusterRecord.ROUTES -> routes();
                 case ClusterRecord.UNSTARTED -> unstartedMembers();
                 case ClusterRecord.UNREPORTED -> {}
@@ -49,8 +55,8 @@ final class RecordComparison {
 
     /** Requires a route for every key, except for those that had none before the move. */
     private void routes() {
-        KeyRanges missing = KeyRanges.of(Json.list(after, ClusterRecord.ROUTES));
-        KeyRanges lost = missing.without(KeyRanges.of(Json.list(before, ClusterRecord.ROUTES)));
+        KeyRanges missing = KeyRanges.of(is.routes());
+        KeyRanges lost = missing.without(KeyRanges.of(was.routes()));
         if (!lost.isEmpty()) {
             report.failed(ClusterRecord.ROUTES, Routes.describe(lost), Routes.NEXT_STEP);
         } else if (!missing.isEmpty()) {
@@ -64,7 +70,7 @@ final class RecordComparison {
     }
 
     private void unstartedMembers() {
-        for (Object urls : Json.list(after, ClusterRecord.UNSTARTED)) {
+        for (Object urls : is.unstarted()) {
             report.warning(
                     ClusterRecord.MEMBERS,
                     "the member at " + Json.compact(urls) + " has not joined yet",
@@ -72,9 +78,7 @@ final class RecordComparison {
         }
     }
 
-    private void number(String name, int expectedSign, String verb) {
-        long old = Fields.unsigned(before, name);
-        long now = Fields.unsigned(after, name);
+    private void number(String name, long old, long now, int expectedSign, String verb) {
         if (Integer.signum(Long.compareUnsigned(now, old)) == expectedSign) {
             report.ok(name, verb + " " + Long.toUnsignedString(now));
         } else {
@@ -91,7 +95,7 @@ final class RecordComparison {
         boolean schedulers =
                 section.equals(ClusterRecord.SCHEDULERS)
                         || section.equals(ClusterRecord.SCHEDULER_SETTINGS);
-        if (Json.field(record, section) instanceof Map<?, ?> map) {
+        if (Json.fields(record).get(section) instanceof Map<?, ?> map) {
             map.forEach((name, value) ->
                     items.put(
                             schedulers
@@ -111,20 +115,19 @@ final class RecordComparison {
         } else if (section.equals(ClusterRecord.SAFE_POINTS)) {
             // A release lists the GC worker's target; pd-node lists how far the services let it go.
             items.values().stream()
-                    .filter(point -> Json.field(point, "expired_at") != null)
-                    .map(point -> Fields.unsigned(point, "safe_point"))
+                    .map(RecordComparison::point).filter(point -> point.expiredAt() != null).map(Point::safePoint)
                     .min(Long::compareUnsigned)
-                    .map(lowest -> Map.of("safe_point", JsonNumber.unsigned(lowest)))
+                    .map(lowest -> new Point(lowest, null))
                     .ifPresent(lowest -> items.replace("service gc_worker", lowest));
         }
         return items;
     }
 
     private void items(String section) {
-        if (Json.list(before, ClusterRecord.UNREPORTED).contains(section)
-                || Json.list(after, ClusterRecord.UNREPORTED).contains(section)) {
+        if (was.unreported().contains(section)
+                || is.unreported().contains(section)) {
             report.ok(section, "not compared: this release of pd-server does not report them");
-        } else if (!(Json.field(before, section) instanceof Map)) {
+        } else if (!(Json.fields(before).get(section) instanceof Map)) {
             report.failed(section, "not compared: the record lacks them", "use a complete record");
         } else {
             items(section, comparable(before, section), comparable(after, section));
@@ -154,15 +157,14 @@ final class RecordComparison {
                     name -> !now.containsKey(name) && ReleaseChecks.lacksScheduler(release, name));
         }
         if (section.equals(ClusterRecord.MEMBERS)) {
-            List<?> unstarted = Json.list(after, ClusterRecord.UNSTARTED);
-            names.removeIf(name -> unstarted.contains(Json.list(old.get(name), "peer_urls")));
+            names.removeIf(name -> was.members().containsKey(name) && is.unstarted().contains(was.members().get(name).peerUrls()));
         }
         boolean safePoints = section.equals(ClusterRecord.SAFE_POINTS);
         List<String> differences = new ArrayList<>();
         for (String name : names) {
             boolean same =
                     safePoints
-                            ? holds(old.get(name), now.get(name))
+                            ? holds(point(old.get(name)), point(now.get(name)))
                             : old.containsKey(name) == now.containsKey(name)
                                     && equal(old.get(name), now.get(name));
             String change = name + " was " + text(old.get(name)) + " and is " + text(now.get(name));
@@ -214,19 +216,23 @@ final class RecordComparison {
     }
 
     /** Returns whether a safe point has not gone back, or was free to disappear. */
-    private static boolean holds(Object old, Object now) {
+    private static boolean holds(Point old, Point now) {
         if (now == null) {
-            long expiry = Fields.unsignedOrZero(old, "expired_at");
+            long expiry = old.expiredAt() == null ? 0 : old.expiredAt();
             // A release lists no gc_worker before the first round of GC.
             return expiry == 0
-                    ? Fields.unsigned(old, "safe_point") == 0
+                    ? old.safePoint() == 0
                     : expiry <= Instant.now().getEpochSecond();
         }
-        long before = old == null ? 0 : Fields.unsigned(old, "safe_point");
-        return Long.compareUnsigned(Fields.unsigned(now, "safe_point"), before) >= 0;
+        long before = old == null ? 0 : old.safePoint();
+        return Long.compareUnsigned(now.safePoint(), before) >= 0;
     }
 
-    private static String text(Object value) {
+    private static Point point(Object tree) {
+return tree == null ? null : Json.convert(Point.class, tree);
+}
+
+private static String text(Object value) {
         return value == null ? "absent" : Json.compact(value);
     }
 

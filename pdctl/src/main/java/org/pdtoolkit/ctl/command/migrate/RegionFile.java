@@ -66,7 +66,7 @@ final class RegionFile {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file.stream()));
             out.write(SIGNATURE);
             String from = null;
-            String reached = cluster.find("/pd/api/v1/stores") == null ? KeyRanges.END : "";
+            String reached = !cluster.serves(StoreApi.STORES) ? KeyRanges.END : "";
             while (!reached.equals(KeyRanges.END) && !reached.equals(from)) {
                 from = reached;
                 for (Region region : page(cluster, from)) {
@@ -85,7 +85,7 @@ final class RegionFile {
             write(out, new byte[0]);
             write(
                     out,
-                    Json.compact(Map.of("routed", routed.bounds()))
+                    Json.compact(new Trailer(routed.bounds()))
                             .getBytes(StandardCharsets.UTF_8));
             out.flush();
             file.sync();
@@ -97,12 +97,11 @@ final class RegionFile {
     /** Reads over HTTP, because ScanRegions lacks the sizes, which pd-server schedules by. */
     private static List<Region> page(LiveCluster cluster, String from) {
         String key = HexFormat.of().withPrefix("%").formatHex(KeyRanges.bytes(from));
-        String path = "/pd/api/v1/regions/key?limit=" + PAGE_REGIONS + "&key=" + key;
+        Route<?> route = RegionApi.SCAN.query("limit=" + PAGE_REGIONS + "&key=" + key);
         List<Region> page = new ArrayList<>();
         cluster.client()
                 .read(
-                        "list the regions",
-                        path,
+                        "list the regions", route,
                         body -> {
                             page.clear();
                             RegionScan.parse(body, (region, count) -> page.add(region));
@@ -162,7 +161,7 @@ final class RegionFile {
         try (DataInputStream in = open()) {
             heartbeats(in).forEach(heartbeat -> {});
             return KeyRanges.of(
-                    Json.list(Json.parse(new String(read(in), StandardCharsets.UTF_8)), "routed"));
+                    Json.read(Trailer.class, new String(read(in), StandardCharsets.UTF_8)).routed());
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -210,4 +209,7 @@ final class RegionFile {
             throw new UncheckedIOException(e);
         }
     }
+
+/** The end of the file: the bounds of the key ranges that had a region with a leader. */
+private record Trailer(List<String> routed) {}
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -17,7 +18,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.LeaderRpc;
-import org.pdtoolkit.ctl.model.Members;
 
 /**
  * {@code migrate save-regions} and {@code migrate load-regions}. A snapshot holds no regions, and
@@ -109,7 +109,7 @@ final class RegionTransfer {
     /** Returns why clients cannot route yet, or {@code null} if they can. */
     private CtlException attempt() throws IOException {
         try {
-            Members members = Members.parse(client.get("get the leader", Members.PATH).body());
+            Members members = client.members();
             Endpoint leader = LeaderRpc.leader(members, LOAD);
             missing = Routes.missing(client, missing);
             if (!missing.isEmpty() && !leader.equals(loaded)) {

@@ -68,8 +68,7 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report) {
     }
 
     private void fits(PdRelease release) {
-        for (Object item : cluster.list("/pd/api/v1/schedulers")) {
-            String name = String.valueOf(item);
+        for (String name : cluster.list(SchedulingApi.SCHEDULERS)) {
             if (lacksScheduler(release, name)) {
                 report.warning(
                         RELEASE,
@@ -78,13 +77,13 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report) {
             }
         }
         if (!release.has(PdRelease.Trait.RESOURCE_GROUPS)
-                && cluster.list("/resource-manager/api/v1/config/groups").size() > 1) {
+                && cluster.list(ResourceApi.GROUPS).size() > 1) {
             report.warning(
                     RELEASE,
                     "pd-server " + release + " does not serve resource groups",
                     "go back to a newer release if clients use them");
         }
-        PdRelease.parse(Json.text(cluster.config(), "cluster-version"))
+        PdRelease.parse(cluster.settings().clusterVersion())
                 .filter(stores ->
                         stores.compareTo(release) > 0 && !stores.series().equals(release.series()))
                 .ifPresent(stores ->

@@ -36,7 +36,7 @@ final class Routes {
 
     /** Scans all regions. */
     static Scan scan(LiveCluster cluster) {
-        return cluster.find("/pd/api/v1/stores") == null
+        return !cluster.serves(StoreApi.STORES)
                 ? new Scan(KeyRanges.all(), 0)
                 : scan(cluster.client(), KeyRanges.all());
     }

@@ -52,13 +52,12 @@ final class Tiup {
             return Optional.empty();
         }
         requireSuccess(list, result);
-        Object entry =
-                Json.parse(JsonFile.read(home().resolve("manifests/pd.json").toString()).text());
-        for (String name : List.of("signed", "platforms", archive.platform(), archive.version())) {
-            entry = Json.field(entry, name);
-        }
-        return Optional.ofNullable(entry)
-                .map(found -> Json.text(Json.field(found, "hashes"), "sha256"));
+        record Hashes(String sha256) {}
+record Version(Hashes hashes) {}
+record Signed(Map<String, Map<String, Version>> platforms) {}
+record Manifest(Signed signed) {}
+Manifest manifest = Json.read(Manifest.class, JsonFile.read(home().resolve("manifests/pd.json").toString()).text());
+return Optional.ofNullable(manifest.signed.platforms.get(archive.platform())).map(versions -> versions.get(archive.version())).map(found -> found.hashes.sha256);
     }
 
     boolean isPublished(TiupPackage archive) {

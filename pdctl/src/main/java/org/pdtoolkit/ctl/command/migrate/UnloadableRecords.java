@@ -27,7 +27,7 @@ final class UnloadableRecords {
      *
      * @throws IOException if pd-node cannot be run
      */
-    static List<?> find(LiveCluster cluster) throws IOException {
+    static List<Problem> find(LiveCluster cluster) throws IOException {
         Path input = Files.createTempFile("pdctl-records", null);
         try {
             try (Writer out = Files.newBufferedWriter(input)) {
@@ -60,7 +60,7 @@ final class UnloadableRecords {
         } while (page.number(3) != 0);
     }
 
-    private static List<?> check(String clusterId, Path input) throws IOException {
+    private static List<Problem> check(String clusterId, Path input) throws IOException {
         String program = pdNode();
         Process process =
                 new ProcessBuilder(program, "snapshot", "check-records", clusterId)
@@ -74,8 +74,7 @@ final class UnloadableRecords {
             String last = output.strip().lines().reduce("", (earlier, line) -> line);
             if (process.onExit().join().exitValue() == 0
                     && last.startsWith("[")
-                    && Json.parse(last) instanceof List<?> records) {
-                return records;
+                    ) { return Json.readList(Problem.class, last);
             }
             throw new IOException(program + " failed: " + output.strip());
         } finally {
@@ -96,4 +95,7 @@ final class UnloadableRecords {
         }
         return "pd-node";
     }
+
+/** A record that pd-node would not load. */
+record Problem(String key, String reason, boolean blocksScheduling) {}
 }

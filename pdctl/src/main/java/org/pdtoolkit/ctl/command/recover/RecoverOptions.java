@@ -117,65 +117,34 @@ public record RecoverOptions(
                 .toList();
     }
 
-    private static Observed directory(String file, Object tree) {
-        Object identity = Json.field(tree, "identity");
-        Object log = Json.field(tree, "log");
-        long commit = JsonNumbers.unsigned(Json.field(tree, "hard_state"), "commit");
-        long applied = JsonNumbers.unsigned(Json.field(tree, "applied"), "index");
-        MemberReport report =
-                new MemberReport(
-                        file,
-                        new MemberIdentity(
-                                Json.text(identity, "name"),
-                                Json.text(identity, "member_id"),
-                                MemberIdentity.idOf(identity, "cluster_id"),
-                                "",
-                                MemberIdentity.History.parse(Json.field(identity, "history")),
-                                List.of(),
-                                List.of()),
-                        new MemberStates.Status(
-                                MemberStates.Role.UNREACHABLE, "", 0, commit, applied, null),
-                        false,
-                        Json.list(tree, "members").stream().map(RecoverOptions::listed).toList(),
-                        null,
-                        null);
-        // A log without entries ends at its base.
-        long term =
-                Math.max(
-                        JsonNumbers.unsigned(log, "last_term"),
-                        JsonNumbers.unsigned(log, "base_term"));
-        return new Observed(
-                report,
-                new Observations.Log(term, JsonNumbers.unsigned(log, "last_index"), commit),
-                Observations.Service.NONE,
-                Json.text(identity, "removed").equals("true"));
-    }
+    private static Observed directory(String file, Inspection facts) {
+Inspection.Identity identity = facts.identity();
+long commit = facts.hardState() == null ? 0 : facts.hardState().commit();
+MemberReport report = new MemberReport(file, new MemberIdentity(identity.name(), Long.toUnsignedString(identity.memberId()), MemberIdentity.known(Long.toUnsignedString(identity.clusterId())), "", MemberIdentity.History.of(identity.history()), List.of(), List.of()), new MemberStates.Status(MemberStates.Role.UNREACHABLE, "", 0, commit, facts.applied().index(), null), false, facts.members().stream().map(RecoverOptions::listed).toList(), null, null);
+long term = Math.max(facts.log().lastTerm(), facts.log().baseTerm());
+return new Observed(report, new Observations.Log(term, facts.log().lastIndex(), commit), Observations.Service.NONE, identity.removed());
+}
 
-    private static MemberReport.Listed listed(Object member) {
+    private static MemberReport.Listed listed(Inspection.Member member) {
         return new MemberReport.Listed(
-                Json.text(member, "member_id"),
-                Json.text(member, "name"),
-                MemberIdentity.strings(member, "peer_urls"),
-                MemberIdentity.strings(member, "client_urls"),
-                Json.text(member, "role").equals("learner"));
+                Long.toUnsignedString(member.memberId()),
+                member.name(),
+                member.peerUrls(),
+                member.clientUrls(),
+                member.role().equals("learner"));
     }
 
-    private static Object inspection(String file) {
+    private static Inspection inspection(String file) {
         requireFile("--inspected", file, path -> !Files.isDirectory(path));
-        Object tree;
-        try {
-            tree = Json.parse(BomText.read(Path.of(file)));
+        Inspection facts; try { facts = Json.read(Inspection.class, BomText.read(Path.of(file)));
         } catch (CtlException | IOException e) {
-            tree = null;
-        }
-        if (Json.text(Json.field(tree, "identity"), "member_id").isEmpty()
-                || !Json.text(Json.field(tree, "log"), "last_index").matches("\\d+")) {
+            facts = null; } if (facts == null || facts.identity() == null) {
             throw CtlException.usage(
                     file + " does not describe a member's data directory",
                     "write it with 'pd-node storage inspect DIR --format json'; a"
                             + " directory for which that fails cannot be used");
         }
-        return tree;
+        return facts;
     }
 
     /** Returns a flag with its value, quoted and with a leading space. */

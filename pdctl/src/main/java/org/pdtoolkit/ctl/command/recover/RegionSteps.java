@@ -35,14 +35,13 @@ record RegionSteps(
         // Read the progress first, so that the regions are at least as new as a finished recovery.
         RecoveryProgress progress =
                 new RecoveryProgress(
-                        client.get("get the recovery progress", RecoveryProgress.PATH).body());
-        Object stores = Json.parse(client.get("get the stores", StoreStatus.PATH).body());
+                        client.call("get the recovery progress", AdminApi.RECOVERY).body());
+        StoreApi.Stores stores = client.get("get the stores", StoreStatus.ALL);
         RegionQuorum quorum = RegionQuorum.read(client, StoreLiveness.of(client, stores));
-        String ranges = client.get("get the range holes", "/pd/api/v1/regions/range-holes").body();
-        long holes = Json.parse(ranges) instanceof List<?> list ? list.size() : 0;
+        long holes = client.get("get the range holes", RegionApi.HOLES).size();
         if (holes > 0) {
             // Only then does it matter whether the server tracks unregistered stores at all.
-            stores = Json.parse(client.get("get the stores", UnregisteredStores.PATH).body());
+            stores = client.get("get the stores", UnregisteredStores.ROUTE);
         }
         return new RegionSteps(quorum, progress, holes, UnregisteredStores.of(stores));
     }

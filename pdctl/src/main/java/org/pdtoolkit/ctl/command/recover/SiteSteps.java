@@ -121,35 +121,27 @@ final class SiteSteps {
     }
 
     private static SiteReplication stored(PdClient member, String clusterId) {
-        Object config = storedJson(member, clusterId, "config");
-        if (config == null) {
-            // The user may not be allowed to read keys.
-            config =
-                    Cancellation.orElse(
-                            () -> member.json("get the settings", "/pd/api/v1/config"), null);
-        }
-        SiteReplication mode =
-                ReplicationStatus.configured(
-                        SiteReplication.MAJORITY, Json.field(config, "replication-mode"));
-        return mode.enabled()
-                ? ReplicationStatus.withStatus(
-                        mode,
-                        storedJson(member, clusterId, "replication_mode/dr-auto-sync"),
-                        List.of())
-                : mode;
-    }
+record Config(@Named("replication-mode") ConfigApi.ReplicationMode mode) {}
+record State(String state, @Omitted @Unsigned long stateId) {}
+// The user may not be allowed to read keys.
+ConfigApi.ReplicationMode section = stored(Config.class, member, clusterId, "config").map(Config::mode).orElseGet(() -> Cancellation.orElse(() -> member.get("get the settings", ConfigApi.ALL).replicationMode(), null));
+SiteReplication mode = section == null ? SiteReplication.MAJORITY : ReplicationStatus.configured(SiteReplication.MAJORITY, section);
+if (!mode.enabled()) {
+return mode;
+}
+State state = stored(State.class, member, clusterId, "replication_mode/dr-auto-sync").orElse(new State("", 0));
+return ReplicationStatus.withStatus(mode, new ClusterApi.DrProgress("", state.state, state.stateId, false, false, 0, 0, 0), List.of());
+}
 
     /** Reads a record with a serializable Range, which needs no quorum. Returns null on failure. */
-    private static Object storedJson(PdClient member, String clusterId, String path) {
+    private static <T> Optional<T> stored(Class<T> type, PdClient member, String clusterId, String path) {
         ProtoMessage request =
                 new ProtoMessage().with(1, "/pd/" + clusterId + "/" + path).with(7, 1);
         return Cancellation.orElse(
-                () ->
-                        Json.parse(
+                () -> Optional.of(Json.read(type, 
                                 new GrpcCall(member.connection())
                                         .askAny("read " + path, "etcdserverpb.KV/Range", request)
                                         .message(2)
-                                        .text(5)),
-                null);
+                                        .text(5))), Optional.empty());
     }
 }

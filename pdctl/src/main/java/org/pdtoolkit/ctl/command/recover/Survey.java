@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.recover;
 
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,6 @@ import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
 import org.pdtoolkit.ctl.model.Discovery;
 import org.pdtoolkit.ctl.model.HistoryGroup;
-import org.pdtoolkit.ctl.model.MemberHealth;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
@@ -33,7 +33,7 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 /** Sends the requests of {@code recover}, and collects the observations for {@link Verdict}. */
 final class Survey {
     private static final String RAFT_STATE = "pd_server_etcd_state";
-    private static final String CLUSTER_STATUS = "/pd/api/v1/cluster/status";
+
 
     private final Connection connection;
     private final Connection quick;
@@ -153,9 +153,8 @@ final class Survey {
     /** A leader of pd-server also responds "not bootstrapped" while it loads its stores. */
     private static boolean neverBootstrapped(PdClient client) {
         try {
-            Object status = Json.parse(client.get("get the cluster status", CLUSTER_STATUS).body());
-            return Json.text(status, "raft_bootstrap_time").startsWith("0001-")
-                    && Json.text(status, "is_initialized").equals("false");
+            ClusterApi.ClusterStatus status = client.get("get the cluster status", ClusterApi.STATUS);
+return status.raftBootstrapTime().startsWith("0001-") && !status.isInitialized();
         } catch (CtlException e) {
             Cancellation.check();
             return false;

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.region;
 
+import org.pdtoolkit.api.HotApi.HotPeer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.pdtoolkit.ctl.tidb.TableRanges;
 
 /** {@code hot}: shows current and past hotspots. */
 public final class HotCommand {
-    private static final String HOT = "/pd/api/v1/hotspot/";
+
     private static final String GET = "get the hotspots";
 
     private HotCommand() {}
@@ -44,7 +45,7 @@ public final class HotCommand {
                         CommandNode.command(
                                         "buckets",
                                         "Shows the hot buckets within regions.",
-                                        call -> ApiCommands.show(call, GET, buckets(call)))
+                                        call -> ApiCommands.show(call, GET, HotApi.BUCKETS.query(filter(call, "region_id", "region id"))))
                                 .collected()
                                 .varargs("REGION...", "only these regions")
                                 .example("pdctl hot buckets 2"))
@@ -53,7 +54,7 @@ public final class HotCommand {
 
     private static void stores(Invocation call) {
         ApiCommands.show(
-                call, "get the store load", HOT + "stores", HotspotTables::fromMetricToStore);
+                call, "get the store load", HotApi.STORES, HotspotTables::fromMetricToStore);
     }
 
     private static CommandNode regions(String name, String summary) {
@@ -69,65 +70,42 @@ public final class HotCommand {
     }
 
     private static void showRegions(Invocation call, String name) {
-        String path = filteredPath(call, "regions/" + name, "store_id", "store id");
-        long limit = ListOptions.limit(call, 0, "pdctl hot write --limit 10");
-        TableRanges table = TableOption.read(call);
-        String body = call.client().get(GET, path).body() + "\n";
-        if (table != null) {
-            Set<String> ids = new HashSet<>();
-            table.scan(call.client(), region -> ids.add(Long.toUnsignedString(region.id())));
-            body = Json.pretty(only(Json.parse(body), ids));
-        }
-        if (limit > 0) {
-            Object all = Json.parse(body);
-            Set<String> hottest =
-                    HotspotTables.hotRegions(all, TableNames.NONE).rows().stream()
-                            .limit(limit)
-                            .map(row -> row.get(0))
-                            .collect(Collectors.toSet());
-            body = Json.pretty(only(all, hottest));
-        }
-        call.show(new TabularResponse(body, page -> HotspotTables.hotRegions(page, call.names())));
-    }
+Route<HotApi.HotRegions> route = HotApi.REGIONS.at(name).query(filter(call, "store_id", "store id"));
+long limit = ListOptions.limit(call, 0, "pdctl hot write --limit 10");
+TableRanges table = TableOption.read(call);
+String body = call.client().call(GET, route).body() + "\n";
+if (table == null && limit == 0) {
+call.show(new TabularResponse(body, page -> HotspotTables.hotRegions(Json.read(route, body).hottest(), call.names())));
+return;
+}
+Set<Long> inTable = new HashSet<>();
+if (table != null) {
+table.scan(call.client(), region -> inTable.add(region.id()));
+}
+HotApi.HotRegions all = Json.read(route, body);
+List<HotPeer> hottest = all.hottest().stream().filter(peer -> table == null || inTable.contains(peer.regionId())).limit(limit == 0 ? Long.MAX_VALUE : limit).toList();
+Set<Long> ids = hottest.stream().map(HotPeer::regionId).collect(Collectors.toSet());
+call.show(new TabularResponse(Json.pretty(new Selection(only(all.asPeer(), ids), only(all.asLeader(), ids))), page -> HotspotTables.hotRegions(hottest, call.names())));
+}
 
-    /** Removes the other regions from a response, and the totals that include them. */
-    private static Object only(Object page, Set<String> regions) {
-        Map<String, Object> roles = new LinkedHashMap<>();
-        for (String role : List.of("as_peer", "as_leader")) {
-            Map<String, Object> kept = new LinkedHashMap<>();
-            if (Json.field(page, role) instanceof Map<?, ?> stores) {
-                stores.forEach((store, load) -> {
-                    List<?> peers =
-                            Json.list(load, "statistics").stream()
-                                    .filter(peer -> regions.contains(Json.text(peer, "region_id")))
-                                    .toList();
-                    kept.put(
-                            store.toString(),
-                            new TreeMap<>(
-                                    Map.of("regions_count", peers.size(), "statistics", peers)));
-                });
-            }
-            roles.put(role, kept);
-        }
-        return roles;
-    }
+    /** Some of the hot regions, without the totals of their stores. */
+private record Selection(Map<String, Peers> asPeer, Map<String, Peers> asLeader) {}
 
-    private static String buckets(Invocation call) {
-        return filteredPath(call, "buckets", "region_id", "region id");
-    }
+private record Peers(int regionsCount, List<HotPeer> statistics) {}
 
-    /**
-     * Builds the request path, adding each command argument as a query parameter named {@code
-     * field}.
-     */
-    private static String filteredPath(Invocation call, String page, String field, String what) {
-        StringBuilder path = new StringBuilder(HOT).append(page);
-        char separator = '?';
-        for (String word : call.arguments()) {
-            path.append(separator).append(field).append('=');
-            path.append(Ids.decimal(word, what, "pdctl hot write 1"));
-            separator = '&';
-        }
-        return path.toString();
-    }
+private static Map<String, Peers> only(Map<String, HotApi.HotStore> stores, Set<Long> regions) {
+Map<String, Peers> kept = new LinkedHashMap<>();
+stores.forEach((store, load) -> {
+List<HotPeer> peers = Stream.ofNullable(load).flatMap(one -> one.statistics().stream()).filter(peer -> regions.contains(peer.regionId())).toList();
+kept.put(store, new Peers(peers.size(), peers));
+});
+return kept;
+}
+
+
+
+    /** Returns the arguments as the values of a parameter. */
+private static String filter(Invocation call, String parameter, String what) {
+return call.arguments().stream().map(word -> parameter + "=" + Ids.decimal(word, what, "pdctl hot write 1")).collect(Collectors.joining("&"));
+}
 }

@@ -23,12 +23,11 @@ record RangeHolesView(String raw, TableNames names, boolean terminal) implements
     @Override
     public Table table() {
         List<List<String>> rows = new ArrayList<>();
-        for (Object hole : Json.items(tree())) {
-            List<?> keys = Json.items(hole);
-            String end = keys.get(1).toString();
+        for (List<String> keys : Json.read(RegionApi.HOLES, raw)) {
+            String end = keys.get(1);
             rows.add(
                     List.of(
-                            names.start(keys.get(0).toString()),
+                            names.start(keys.get(0)),
                             end.isEmpty() ? "(end)" : names.key(end)));
         }
         return new Table(List.of("START", "END"), rows);
@@ -36,7 +35,7 @@ record RangeHolesView(String raw, TableNames names, boolean terminal) implements
 
     @Override
     public String render(Screen screen, Colors paint) {
-        if (Json.items(tree()).isEmpty()) {
+        if (Json.read(RegionApi.HOLES, raw).isEmpty()) {
             return terminal ? "no holes: the regions cover all keys\n" : "";
         }
         return table().text(screen.columns(), paint);

@@ -34,8 +34,8 @@ import org.pdtoolkit.schedule.region.Region;
 
 /** {@code region}: looks up and lists regions. */
 public final class RegionCommand {
-    private static final String REGION = "/pd/api/v1/region/";
-    static final String REGIONS = "/pd/api/v1/regions";
+
+
     private static final String EXAMPLE = "pdctl region 2";
     private static final int SCAN = 1_024;
     private static final int TOP_DEFAULT = 16;
@@ -125,13 +125,13 @@ public final class RegionCommand {
         return TableOption.addTo(withNoForward(node));
     }
 
-    static Response get(Invocation call, String path) {
+    static Response get(Invocation call, Route<?> path) {
         return call.flag("--no-forward")
-                ? call.client().getLocal("get the regions", path)
-                : call.client().get("get the regions", path);
+                ? call.client().callLocal("get the regions", path)
+                : call.client().call("get the regions", path);
     }
 
-    static void regions(Invocation call, String path) {
+    static void regions(Invocation call, Route<?> path) {
         RegionsOfTable table = RegionsOfTable.read(call);
         if (table == null) {
             showList(call, get(call, path).body(), null);
@@ -176,7 +176,7 @@ public final class RegionCommand {
                         call.isForPeople()));
     }
 
-    private static void histogram(Invocation call, String path) {
+    private static void histogram(Invocation call, Route<?> path) {
         Response response = get(call, path);
         if (call.isForPeople()) {
             call.show(new TabularResponse(response.body(), Table::of));
@@ -199,7 +199,7 @@ public final class RegionCommand {
                     "omit one of them");
         } else if (!arguments.isEmpty()) {
             String id = id(arguments.get(0));
-            showOne(call, "id/" + id, "region " + id + " does not exist");
+            showOne(call, RegionApi.BY_ID.at(id), "region " + id + " does not exist");
         } else {
             // A bundle streams its list without the count.
             String body =
@@ -247,12 +247,12 @@ public final class RegionCommand {
 
     private static void byKey(Invocation call) {
         byte[] key = KeyArgument.parse(call, call.argument(0), call.option("--format"));
-        showOne(call, "key/" + Keys.urlEncode(key), "PD knows no region that contains the key");
+        showOne(call, RegionApi.BY_KEY.atEncoded(Keys.urlEncode(key)), "PD knows no region that contains the key");
     }
 
     /** Shows one region. PD's releases return null or a region 0 in place of an error. */
-    private static void showOne(Invocation call, String route, String missing) {
-        String body = get(call, REGION + route).body();
+    private static void showOne(Invocation call, Route<?> route, String missing) {
+        String body = get(call, route).body();
         if (body.matches("(?s)\\s*(null|\\{\\s*\"id\":\\s*0\\b).*")) {
             throw new CtlException(ExitCode.NOT_FOUND, missing, "'pdctl region' lists the regions");
         }
@@ -281,7 +281,7 @@ public final class RegionCommand {
     private static void byKeys(Invocation call) {
         List<String> words = call.arguments();
         String format = call.option("--format");
-        StringBuilder path = new StringBuilder(REGIONS).append("/key?");
+        StringBuilder path = new StringBuilder();
         byte[] end = words.size() > 1 ? KeyArgument.parse(call, words.get(1), format) : new byte[0];
         if (words.size() > 1) {
             path.append("end_key=").append(Keys.urlEncode(end)).append('&');
@@ -292,7 +292,7 @@ public final class RegionCommand {
         }
         showList(
                 call,
-                get(call, path.toString()).body(),
+                get(call, RegionApi.SCAN.query(path.toString())).body(),
                 null,
                 regions -> {
                     Bytes reached = regions.isEmpty() ? Bytes.EMPTY : regions.getLast().endKey();
@@ -328,7 +328,7 @@ public final class RegionCommand {
         RegionView view = RegionView.of(call, null);
         Bytes from = Bytes.EMPTY;
         do {
-            String path = REGIONS + "/key?key=" + Keys.urlEncode(from.toArray()) + "&limit=" + SCAN;
+            Route<?> path = RegionApi.SCAN.query("key=" + Keys.urlEncode(from.toArray()) + "&limit=" + SCAN);
             String body = get(call, path).body();
             List<Region> regions = RegionScan.list(body);
             if (regions.isEmpty()) {
@@ -375,7 +375,7 @@ public final class RegionCommand {
                     "'" + problem + "' is not a valid check; expected " + String.join(", ", CHECKS),
                     "for example: pdctl region check miss-peer");
         }
-        String path = REGIONS + "/check/" + problem;
+        Route<?> path = RegionApi.CHECK.at(problem);
         if (!RegionFilter.LISTED_CHECKS.contains(problem) && !HISTOGRAMS.contains(problem)) {
             RegionListing.run(call, RegionFilter.ofChecks(Set.of(problem)));
         } else if (call.flag(TableOption.FLAG)) {
@@ -388,12 +388,12 @@ public final class RegionCommand {
         } else if (HISTOGRAMS.contains(problem)) {
             String usual = problem.equals("hist-size") ? "10" : "10000";
             List<String> words = call.arguments();
-            histogram(call, path + "?bound=" + (words.size() > 1 ? limit(words.get(1)) : usual));
+            histogram(call, path.query("bound=" + (words.size() > 1 ? limit(words.get(1)) : usual)));
         } else {
             String body = get(call, path).body();
             showList(call, body, null);
             if (call.client().connection().isOffline()) {
-                noteIfCut(call, Json.parse(body));
+                noteIfCut(call, Json.read(RegionApi.CHECK, body));
             }
             if (call.isForPeople() || call.settings().format() == Format.TABLE) {
                 HealthNotes.afterChecks(call, Set.of(problem), false);
@@ -403,9 +403,9 @@ public final class RegionCommand {
         }
     }
 
-    private static void noteIfCut(Invocation call, Object list) {
-        long count = JsonNumbers.unsigned(list, "count");
-        int listed = Json.list(list, "regions").size();
+    private static void noteIfCut(Invocation call, RegionApi.Regions list) {
+        long count = list.count();
+        int listed = list.regions().size();
         if (listed < count) {
             call.note(
                     "the bundle has only "
@@ -417,7 +417,7 @@ public final class RegionCommand {
     }
 
     private static void sibling(Invocation call) {
-        regions(call, REGIONS + "/sibling/" + id(call.argument(0)));
+        regions(call, RegionApi.SIBLINGS.at(id(call.argument(0))));
     }
 
     private static CommandNode store() {
@@ -443,7 +443,7 @@ public final class RegionCommand {
                     "for example: pdctl region store 1 --type leader");
         }
         String id = Ids.decimal(call.argument(0), "store id", "pdctl region store 1");
-        String path = REGIONS + "/store/" + id + "?type=" + type;
+        Route<?> path = RegionApi.OF_STORE.at(id).query("type=" + type);
         if (call.isForPeople()) {
             requireKnown(call, id);
         }
@@ -471,7 +471,7 @@ public final class RegionCommand {
         if (Cancellation.orElse(
                 () ->
                         StoreLiveness.read(call.client()).get(store) == null
-                                && RegionScan.list(get(call, REGIONS + "/store/" + id).body())
+                                && RegionScan.list(get(call, RegionApi.OF_STORE.at(id)).body())
                                         .isEmpty(),
                 false)) {
             throw unknownStore(id);
@@ -507,7 +507,7 @@ public final class RegionCommand {
                             RegionOrder.ofRoute(route),
                             limit == null ? TOP_DEFAULT : Long.parseLong(limit));
         } else {
-            String path = REGIONS + "/" + route + (limit == null ? "" : "?limit=" + limit);
+            Route<?> path = RegionApi.TOP.at(route).query(limit == null ? "" : "limit=" + limit);
             showList(call, get(call, path).body(), RegionOrder.ofRoute(route));
         }
     }

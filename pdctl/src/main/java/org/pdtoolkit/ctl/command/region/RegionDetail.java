@@ -107,9 +107,7 @@ final class RegionDetail {
                 () ->
                         OperatorText.rows(
                                         call.failFastClient()
-                                                .json(
-                                                        "get the operators",
-                                                        PdClient.API + "operators"))
+                                                .get("get the operators", SchedulingApi.OPERATORS))
                                 .stream()
                                 .filter(row -> row.get(0).equals(id))
                                 .map(row -> row.get(1))

@@ -222,9 +222,7 @@ final class RegionListing {
         }
     }
 
-    private static String storePath(long store) {
-        return RegionCommand.REGIONS + "/store/" + Long.toUnsignedString(store);
-    }
+
 
     /** Lets the server select the regions. Returns false if it cannot, or if that gains nothing. */
     private boolean query(RegionSorter sorter) {
@@ -254,18 +252,14 @@ final class RegionListing {
 
     private void select(RegionSorter sorter, long total) {
         if (filters.checks().contains(PlacementCheck.NAME)) {
-            Object config =
-                    Json.parse(
-                            call.client()
-                                    .get("get the configuration", PdClient.API + "config")
-                                    .body());
+            Object config = call.client().get("get the configuration", ConfigApi.ALL.raw());
             misplaced =
                     new RuleCheck(call.client(), states.stores(), config, span -> true).misplaced();
         }
-        List<String> checkPaths =
+        List<Route<RegionApi.Regions>> checkPaths =
                 filters.checks().stream()
                         .filter(RegionFilter.LISTED_CHECKS::contains)
-                        .map(check -> RegionCommand.REGIONS + "/check/" + check)
+                        .map(RegionApi.CHECK::at)
                         .toList();
         if (!checkPaths.isEmpty() && checkPaths.size() == filters.checks().size()) {
             fromLists(checkPaths, region -> passes(region) && sorter.offer(region), sorter);
@@ -284,7 +278,7 @@ final class RegionListing {
         Set<Long> stores = filters.leaders().isEmpty() ? filters.stores() : filters.leaders();
         if (table == null && !stores.isEmpty() && 2 * regionsOn(stores) <= total) {
             fromLists(
-                    stores.stream().map(RegionListing::storePath).toList(),
+                    stores.stream().map(RegionApi.OF_STORE::at).toList(),
                     wanted.and(sorter::offer),
                     sorter);
         } else if (order != null
@@ -294,11 +288,7 @@ final class RegionListing {
             complete = false;
             fromLists(
                     List.of(
-                            RegionCommand.REGIONS
-                                    + "/"
-                                    + order.measure.route()
-                                    + "?limit="
-                                    + (limit + 1)),
+                            RegionApi.TOP.at(order.measure.route()).query("limit=" + (limit + 1))),
                     sorter::offer,
                     sorter);
         } else {
@@ -313,9 +303,9 @@ final class RegionListing {
                 .sum();
     }
 
-    private void fromLists(List<String> paths, Predicate<Region> wanted, RegionSorter sorter) {
+    private void fromLists(List<Route<RegionApi.Regions>> paths, Predicate<Region> wanted, RegionSorter sorter) {
         Set<Long> seen = new HashSet<>();
-        for (String path : paths) {
+        for (Route<?> path : paths) {
             noteIfCut(
                     lists.read(
                             path,

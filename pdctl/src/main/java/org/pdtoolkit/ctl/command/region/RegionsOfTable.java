@@ -33,7 +33,7 @@ record RegionsOfTable(Invocation call, TableRanges table) {
     }
 
     /** Shows the table's part of one of PD's lists. */
-    void showPartOf(String path, Predicate<Region> wanted) {
+    void showPartOf(Route<?> path, Predicate<Region> wanted) {
         Map<Long, RegionLists.Listed> regions = new LinkedHashMap<>();
         lists().read(
                         path,

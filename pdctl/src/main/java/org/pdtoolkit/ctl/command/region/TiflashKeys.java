@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.region;
 
+import org.pdtoolkit.api.RegionApi.RegionInfo;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -56,20 +57,18 @@ final class TiflashKeys {
                         : RegionCommand.limit(call.option("--limit"));
         List<Object> results = new ArrayList<>();
         int count = 0;
-        Object open = null;
+        RegionInfo open = null;
         String from = "";
         do {
             byte[] key = HexFormat.of().parseHex(from);
-            String path =
-                    RegionCommand.REGIONS + "/key?key=" + Keys.urlEncode(key) + "&limit=" + limit;
-            List<?> regions =
-                    Json.list(Json.parse(RegionCommand.get(call, path).body()), "regions");
-            for (Object region : regions) {
+            Route<RegionApi.Regions> page = RegionApi.SCAN.query("key=" + Keys.urlEncode(key) + "&limit=" + limit);
+List<RegionInfo> regions = Json.read(page, RegionCommand.get(call, page).body()).regions();
+            for (RegionInfo region : regions) {
                 if (open != null) {
                     results.add(result(call, open, region));
                 }
                 open = table(region) == null ? null : region;
-                from = Json.text(region, "end_key");
+                from = region.endKey();
             }
             count += regions.size();
             if (regions.isEmpty()) {
@@ -87,8 +86,8 @@ final class TiflashKeys {
     /**
      * Returns the table id if the region's end key is invalid for TiFlash, otherwise {@code null}.
      */
-    private static Long table(Object region) {
-        byte[] key = Memcomparable.decode(HexFormat.of().parseHex(Json.text(region, "end_key")));
+    private static Long table(RegionInfo region) {
+        byte[] key = Memcomparable.decode(HexFormat.of().parseHex(region.endKey()));
         boolean cut =
                 key != null
                         && key.length == ROW_LENGTH
@@ -99,10 +98,10 @@ final class TiflashKeys {
         return cut ? ByteBuffer.wrap(key).getLong(TABLE) ^ Long.MIN_VALUE : null;
     }
 
-    private static Map<String, Object> result(Invocation call, Object region, Object next) {
+    private static Map<String, Object> result(Invocation call, RegionInfo region, RegionInfo next) {
         Map<String, Object> result = new LinkedHashMap<>();
-        result.put("region_id", Json.field(region, "id"));
-        result.put("key", Json.text(region, "end_key"));
+        result.put("region_id", JsonNumber.unsigned(region.id()));
+        result.put("key", region.endKey());
         result.put("table_id", table(region));
         result.put("status", "merge_skipped");
         if (call.flag("--auto-fix")) {
@@ -112,13 +111,13 @@ final class TiflashKeys {
     }
 
     private static void merge(
-            Invocation call, Object region, Object next, Map<String, Object> result) {
+            Invocation call, RegionInfo region, RegionInfo next, Map<String, Object> result) {
         Map<String, Object> order = new TreeMap<>();
         order.put("name", "merge-region");
-        order.put("source_region_id", Json.field(region, "id"));
-        order.put("target_region_id", Json.field(next, "id"));
+        order.put("source_region_id", JsonNumber.unsigned(region.id()));
+        order.put("target_region_id", JsonNumber.unsigned(next.id()));
         try {
-            call.client().post("merge the regions", "/pd/api/v1/operators", Json.compact(order));
+            call.client().call("merge the regions", SchedulingApi.ADD_OPERATOR, order);
             result.put("status", "merge_request_sent");
         } catch (CtlException e) {
             result.put("status", "merge_failed");

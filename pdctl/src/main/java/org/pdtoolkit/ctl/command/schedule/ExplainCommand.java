@@ -54,7 +54,7 @@ public final class ExplainCommand {
         call.show(
                 ExplanationView.of(
                         ApiCommands.getPdNodeOnly(
-                                call, "explanations", Explanation.PATH + what + "/" + id)));
+                                call, "explanations", Explanation.route(what, id))));
         KeySpan keys = what.equals("region") ? call.names().keysOfRegion(id) : null;
         if (keys != null) {
             call.note(

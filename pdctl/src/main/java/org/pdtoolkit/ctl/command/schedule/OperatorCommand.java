@@ -23,7 +23,7 @@ import org.pdtoolkit.ctl.render.Table;
 
 /** {@code operator}: lists, adds and cancels operators. */
 public final class OperatorCommand {
-    private static final String OPERATORS = "/pd/api/v1/operators";
+
     private static final List<String> KINDS = List.of("admin", "leader", "region", "waiting");
     private static final List<String> POLICIES = List.of("scan", "approximate", "usekey");
     private static final List<String> ROLES = List.of("leader", "voter", "follower", "learner");
@@ -74,21 +74,21 @@ public final class OperatorCommand {
                             + String.join(", ", KINDS),
                     "for example: pdctl operator show admin");
         }
-        get(call, words.isEmpty() ? "" : "?kind=" + words.get(0));
+        get(call, SchedulingApi.OPERATORS.query(words.isEmpty() ? "" : "kind=" + words.get(0)));
     }
 
     private static void check(Invocation call) {
         List<String> words = call.arguments();
-        get(call, words.isEmpty() ? "" : "/" + region(words.get(0)));
+        get(call, words.isEmpty() ? SchedulingApi.OPERATORS : SchedulingApi.OPERATOR.at(region(words.get(0))));
     }
 
-    private static void get(Invocation call, String rest) {
-        ApiCommands.show(call, "get the operators", OPERATORS + rest, OperatorCommand::table);
+    private static void get(Invocation call, Route<?> route) {
+        ApiCommands.show(call, "get the operators", route, OperatorCommand::table);
     }
 
     private static void remove(Invocation call) {
         String region = region(call.argument(0));
-        call.client().delete("cancel the operator", OPERATORS + "/" + region);
+        call.client().call("cancel the operator", SchedulingApi.CANCEL_OPERATOR.at(region));
         call.success(Map.of("region_id", region));
     }
 
@@ -179,7 +179,7 @@ public final class OperatorCommand {
     }
 
     private static void add(Invocation call, Map<String, Object> body) {
-        Request write = new Request("add the operator", "POST", OPERATORS, Json.compact(body));
+        Request write = new Request("add the operator", SchedulingApi.ADD_OPERATOR, Json.compact(body));
         // The response has no room for a warning, so a dry run asks for it.
         Object report =
                 call.isDryRun()
@@ -208,7 +208,7 @@ public final class OperatorCommand {
     private static boolean isCanceled(Invocation call, Object region) {
         Object latest =
                 Cancellation.orElse(
-                        () -> call.client().json("get the operator", OPERATORS + "/" + region), "");
+                        () -> call.client().get("get the operator", SchedulingApi.OPERATOR.at(region)), "");
         return OperatorText.rows(latest).stream().anyMatch(row -> row.get(2).startsWith("cancel"));
     }
 

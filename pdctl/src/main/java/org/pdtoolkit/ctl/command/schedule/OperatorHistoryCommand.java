@@ -65,22 +65,18 @@ final class OperatorHistoryCommand {
                             ? Instant.ofEpochSecond(Long.parseLong(typed))
                             : parser.parse("SINCE", typed);
         }
-        String path =
-                OperatorRecords.PATH + (typed == null ? "" : "?from=" + since.getEpochSecond());
+        Route<List<String>> route = SchedulingApi.FINISHED_OPERATORS.query(typed == null ? "" : "from=" + since.getEpochSecond());
         String body = "[]";
         CtlException failure = null;
         try {
-            body = call.client().get("get the operators", path).body();
+            body = call.client().call("get the operators", route).body();
         } catch (CtlException e) {
             if (e.exit() != ExitCode.NOT_FOUND && e.exit() != ExitCode.NO_LEADER) {
                 throw e;
             }
             failure = e;
         }
-        List<String> records = new ArrayList<>();
-        if (Json.parse(body) instanceof List<?> list) {
-            list.forEach(record -> records.add(record.toString()));
-        }
+        List<String> records = new ArrayList<>(Json.read(route, body));
         List<String> notes = new ArrayList<>();
         List<String> earlier = earlier(call, since, records, notes);
         if (failure != null && earlier.isEmpty()) {

@@ -28,8 +28,8 @@ import org.pdtoolkit.ctl.text.Durations;
 
 /** {@code scheduler}: lists, adds, removes, pauses and configures schedulers. */
 public final class SchedulerCommand {
-    private static final String SCHEDULERS = "/pd/api/v1/schedulers";
-    private static final String CONFIG = "/pd/api/v1/scheduler-config/";
+
+
     private static final String EVICT = "evict-leader-scheduler";
     private static final String GRANT = "grant-leader-scheduler";
     private static final String GRANT_HOT = "grant-hot-region-scheduler";
@@ -141,16 +141,16 @@ public final class SchedulerCommand {
                     "'" + status + "' is not a valid status; expected paused or disabled",
                     "for example: pdctl scheduler show --status paused");
         }
-        String query = "?status=" + status + (call.flag("--timestamp") ? "&timestamp=true" : "");
-        plain(call, SCHEDULERS + query);
+        String query = "status=" + status + (call.flag("--timestamp") ? "&timestamp=true" : "");
+        plain(call, SchedulingApi.SCHEDULERS.query(query));
     }
 
-    private static void plain(Invocation call, String path) {
-        ApiCommands.show(call, "get the schedulers", path);
+    private static void plain(Invocation call, Route<?> route) {
+        ApiCommands.show(call, "get the schedulers", route);
     }
 
     private static void describe(Invocation call) {
-        plain(call, SCHEDULERS + "/diagnostic/" + ApiCommands.segment(call.argument(0)));
+        plain(call, SchedulingApi.DIAGNOSIS.at(call.argument(0)));
     }
 
     private static CommandNode add() {
@@ -187,7 +187,7 @@ public final class SchedulerCommand {
     }
 
     static void create(Invocation call, Map<String, ?> body) {
-        WriteResults.post(call, "add the scheduler", SCHEDULERS, body);
+        WriteResults.post(call, "add the scheduler", SchedulingApi.ADD_SCHEDULER, body);
     }
 
     private static CommandNode forStore(String name, String summary) {
@@ -204,9 +204,9 @@ public final class SchedulerCommand {
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);
         body.put("store_id", storeId(store));
-        if (ClusterNames.schedulers(call.client()).contains(name)) {
+        if (call.client().get("get the schedulers", SchedulingApi.SCHEDULERS).contains(name)) {
             WriteResults.post(
-                    call, "add the store to the scheduler", CONFIG + name + "/config", body);
+                    call, "add the store to the scheduler", SchedulingApi.SET_CONFIG.at(name), body);
         } else {
             create(call, body);
         }
@@ -240,14 +240,14 @@ public final class SchedulerCommand {
                 return;
             }
         }
-        call.client().delete("remove the scheduler", SCHEDULERS + "/" + ApiCommands.segment(name));
+        call.client().call("remove the scheduler", SchedulingApi.REMOVE_SCHEDULER.at(name));
         call.success(Map.of("name", name));
     }
 
     private static void removeStore(Invocation call, String name, String store) {
-        String path = CONFIG + name + "/delete/" + storeId(store);
+        Route<?> route = SchedulingApi.REMOVE_STORE.at(name, storeId(store));
         try {
-            call.client().delete("remove the store from the scheduler", path);
+            call.client().call("remove the store from the scheduler", route);
         } catch (CtlException e) {
             // The scheduler's routes end with the scheduler, which ends with its last store.
             if (e.is(Reason.MISSING_ROUTE)) {
@@ -284,9 +284,9 @@ public final class SchedulerCommand {
     }
 
     private static void delay(Invocation call, String seconds) {
-        String path = SCHEDULERS + "/" + ApiCommands.segment(call.argument(0));
+        
         WriteResults.post(
-                call, "pause the scheduler", path, Map.of("delay", new JsonNumber(seconds)));
+                call, "pause the scheduler", SchedulingApi.PAUSE_SCHEDULER.at(call.argument(0)), Map.of("delay", new JsonNumber(seconds)));
     }
 
     private static CommandNode config() {
@@ -340,7 +340,7 @@ public final class SchedulerCommand {
     }
 
     private static void configure(Invocation call, String name, String action, List<String> words) {
-        String path = CONFIG + ApiCommands.segment(name);
+        
         switch (action) {
             case "set" -> {
                 Map<String, Object> body = new TreeMap<>();
@@ -350,14 +350,14 @@ public final class SchedulerCommand {
                 } else {
                     body.put(words.get(1), value(words.get(1), words.get(2)));
                 }
-                WriteResults.post(call, "change the scheduler settings", path + "/config", body);
+                WriteResults.post(call, "change the scheduler settings", SchedulingApi.SET_CONFIG.at(name), body);
             }
             case "add-store" -> {
                 Map<String, Object> body = new TreeMap<>();
                 body.put("name", name);
                 body.put("store_id", storeId(words.get(1)));
                 requireRunning(call, name);
-                WriteResults.post(call, "add the store to the scheduler", path + "/config", body);
+                WriteResults.post(call, "add the store to the scheduler", SchedulingApi.SET_CONFIG.at(name), body);
             }
             case "delete-store" -> {
                 String store = storeId(words.get(1)).text();
@@ -369,17 +369,17 @@ public final class SchedulerCommand {
                         Stream.of(words.get(1).toLowerCase(Locale.ROOT).split(",", -1))
                                 .filter(role -> !role.isEmpty())
                                 .toList();
-                call.client().post("set the roles", path + "/roles", Json.compact(roles));
+                call.client().call("set the roles", SchedulingApi.SET_ROLES.at(name), roles);
                 call.success(Map.of("roles", roles));
             }
-            default -> showSettings(call, name, path);
+            default -> showSettings(call, name);
         }
     }
 
-    private static void showSettings(Invocation call, String name, String path) {
+    private static void showSettings(Invocation call, String name) {
         Response settings;
         try {
-            settings = call.client().get("get the scheduler settings", path + "/list");
+            settings = call.client().call("get the scheduler settings", SchedulingApi.CONFIG.at(name));
         } catch (CtlException e) {
             if (!name.equals(SHUFFLE_REGION)) {
                 requireRunning(call, name);
@@ -387,7 +387,7 @@ public final class SchedulerCommand {
             }
             // Fall back to the /roles endpoint, where older PD versions serve the settings of
             // shuffle-region-scheduler.
-            settings = call.client().get("get the scheduler settings", path + "/roles");
+            settings = call.client().call("get the scheduler settings", SchedulingApi.ROLES.at(name));
         }
         Object tree = name.equals(HOT_REGION) ? Json.parse(settings.body()) : null;
         if (tree instanceof Map<?, ?> map) {
@@ -400,7 +400,7 @@ public final class SchedulerCommand {
     }
 
     private static void requireRunning(Invocation call, String name) {
-        List<String> running = ClusterNames.schedulers(call.client());
+        List<String> running = call.client().get("get the schedulers", SchedulingApi.SCHEDULERS);
         if (running.contains(name)) {
             return;
         }

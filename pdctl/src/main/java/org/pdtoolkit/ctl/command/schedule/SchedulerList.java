@@ -14,10 +14,10 @@ import org.pdtoolkit.ctl.render.View;
  * the further requests for them.
  */
 record SchedulerList(PdClient client, String raw) implements View {
-    private static final String PATH = "/pd/api/v1/schedulers";
+
 
     static SchedulerList read(PdClient client) {
-        return new SchedulerList(client, client.get("get the schedulers", PATH).body() + "\n");
+        return new SchedulerList(client, client.call("get the schedulers", SchedulingApi.SCHEDULERS).body() + "\n");
     }
 
     @Override
@@ -27,8 +27,8 @@ record SchedulerList(PdClient client, String raw) implements View {
 
     @Override
     public Table table() {
-        List<String> names = names(tree());
-        List<String> paused = names(client.json("get the schedulers", PATH + "?status=paused"));
+        List<String> names = Json.read(SchedulingApi.SCHEDULERS, raw);
+        List<String> paused = client.get("get the schedulers", SchedulingApi.SCHEDULERS.query("status=paused"));
         List<String> unknown = new ArrayList<>();
         List<LeaderEvictions.Eviction> evictions =
                 LeaderEvictions.read(client, names, unknown::add);
@@ -48,9 +48,5 @@ record SchedulerList(PdClient client, String raw) implements View {
         return new Table(List.of("SCHEDULER", "STATE", "EVICTED STORES"), rows);
     }
 
-    private static List<String> names(Object tree) {
-        return tree instanceof List<?> list
-                ? list.stream().map(String::valueOf).toList()
-                : List.of();
-    }
+
 }

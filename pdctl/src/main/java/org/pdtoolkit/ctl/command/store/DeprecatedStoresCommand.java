@@ -7,7 +7,7 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 
 /** {@code stores}: deprecated aliases of some {@code store} commands, kept for old scripts. */
 public final class DeprecatedStoresCommand {
-    private static final String STORES = "/pd/api/v1/stores";
+
 
     private DeprecatedStoresCommand() {}
 
@@ -17,7 +17,7 @@ public final class DeprecatedStoresCommand {
                         old(
                                         "show",
                                         "store",
-                                        call -> ApiCommands.show(call, "get the stores", STORES))
+                                        call -> ApiCommands.show(call, "get the stores", StoreApi.STORES))
                                 .readsBundle()
                                 .with(
                                         old("limit", "store limit", StoreLimits::run)

@@ -22,13 +22,13 @@ import org.pdtoolkit.schedule.store.Store;
 
 /** {@code label}: lists store labels and the isolation level of regions. */
 public final class LabelCommand {
-    private static final String LABELS = "/pd/api/v1/labels";
+
 
     private LabelCommand() {}
 
     public static CommandNode node() {
         return ApiCommands.node(
-                        "label", "Lists the labels of all stores.", "get the labels", LABELS)
+                        "label", "Lists the labels of all stores.", "get the labels", StoreApi.LABELS)
                 .collected()
                 .example("pdctl label")
                 .with(
@@ -66,10 +66,10 @@ public final class LabelCommand {
 
     private static void stores(Invocation call) {
         List<String> words = call.arguments();
-        String name = words.isEmpty() ? "" : ApiCommands.segment(words.get(0));
-        String value = words.size() < 2 ? "" : ApiCommands.segment(words.get(1));
-        String path = LABELS + "/stores?name=" + name + "&value=" + value;
-        call.show(StoreCommand.listed(call.client().get("get the stores", path).body()));
+        String name = words.isEmpty() ? "" : Route.encode(words.get(0));
+        String value = words.size() < 2 ? "" : Route.encode(words.get(1));
+        Route<?> route = StoreApi.WITH_LABEL.query("name=" + name + "&value=" + value);
+        call.show(StoreCommand.listed(call.client().call("get the stores", route).body()));
     }
 
     private static void isolation(Invocation call) {
@@ -78,11 +78,8 @@ public final class LabelCommand {
                 .forEach(one -> stores.put(one.id(), new Store(one.info())));
         stores.values().removeIf(store -> store.info().tiflash());
         List<Region> regions =
-                RegionScan.list(call.client().get("get the regions", "/pd/api/v1/regions").body());
-        Object settings =
-                call.client().json("get the configuration", "/pd/api/v1/config/replicate");
-        String text = Json.text(settings, "location-labels");
-        List<String> keys = text.isEmpty() ? List.of() : List.of(text.split(","));
+                RegionScan.list(call.client().call("get the regions", RegionApi.REGIONS).body());
+        List<String> keys = RegionStates.locationLabels(call.client());
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
         Map<String, Object> counts = new TreeMap<>();
         Map<String, Object> labels = new TreeMap<>(Comparator.comparing(BigInteger::new));

@@ -24,7 +24,10 @@ import org.pdtoolkit.ctl.render.Console;
  * An open journal is locked, so that a user runs one restart of a cluster at a time.
  */
 final class RestartJournal implements AutoCloseable {
-    private static final String START = "start_timestamp_before";
+    /** The file. The start time is that before the restart; null until its command has run. */
+private record Saved(List<Item> stores) {}
+
+private record Item(@Unsigned long storeId, @Added @Named("start_timestamp_before") Long start) {}
 
     private final Path file;
     private final FileChannel lock;
@@ -91,11 +94,7 @@ final class RestartJournal implements AutoCloseable {
                             + " without --resume");
         }
         try {
-            for (Object item : Json.list(Json.parse(Files.readString(file)), "stores")) {
-                Long start =
-                        Json.field(item, START) == null ? null : JsonNumbers.unsigned(item, START);
-                stores.put(JsonNumbers.unsigned(item, "store_id"), start);
-            }
+            Json.read(Saved.class, Files.readString(file)).stores.forEach(item -> stores.put(item.storeId, item.start));
         } catch (IOException | CtlException e) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -144,20 +143,15 @@ final class RestartJournal implements AutoCloseable {
     }
 
     private void save() {
-        List<Object> items = new ArrayList<>();
-        stores.forEach((id, start) -> {
-            Map<String, Object> item = new LinkedHashMap<>();
-            item.put("store_id", StoreStatus.json(id));
-            item.put(START, start);
-            items.add(item);
-        });
+        List<Item> items = new ArrayList<>();
+stores.forEach((id, start) -> items.add(new Item(id, start)));
         try {
             if (items.isEmpty()) {
                 Files.deleteIfExists(file);
                 return;
             }
             Path next = file.resolveSibling(file.getFileName() + ".new");
-            Files.writeString(next, Json.pretty(Map.of("stores", items)));
+            Files.writeString(next, Json.pretty(new Saved(items)));
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw cannotSave(e);

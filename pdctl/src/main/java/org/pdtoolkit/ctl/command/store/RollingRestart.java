@@ -34,7 +34,7 @@ final class RollingRestart {
     /** Marks this user's restarts, so that a maintenance left by a killed pdctl is recognized. */
     private final String who;
 
-    private final List<Object> results = new ArrayList<>();
+    private final List<Result> results = new ArrayList<>();
     private String position = "";
 
     RollingRestart(
@@ -69,8 +69,7 @@ final class RollingRestart {
             refusal =
                     refusal == null && !verdict.safe() ? OkToStopCommand.refusal(verdict) : refusal;
             for (StoreStatus store : group) {
-                addResult(step, store, verdict.safe() ? "would restart" : "not safe")
-                        .put("reason", verdict.reasons());
+                results.add(new Result(step, store, verdict.safe() ? "would restart" : "not safe", verdict.reasons(), null));
             }
         }
         showResults();
@@ -104,7 +103,7 @@ final class RollingRestart {
             journal.finished(ids(group));
             Duration took = Duration.ofNanos(System.nanoTime() - stepStart);
             for (StoreStatus store : group) {
-                addResult(step, store, "restarted").put("seconds", took.toSeconds());
+                results.add(new Result(step, store, "restarted", null, took.toSeconds()));
             }
             Duration left =
                     Duration.ofNanos((System.nanoTime() - start) / step * (groups.size() - step));
@@ -194,35 +193,21 @@ final class RollingRestart {
         }
     }
 
-    private Map<String, Object> addResult(int step, StoreStatus store, String result) {
-        Map<String, Object> item = new LinkedHashMap<>();
-        item.put("step", step);
-        item.put("store_id", StoreStatus.json(store.id()));
-        item.put("address", store.address());
-        item.put("result", result);
-        // A further field would change the default columns of CSV and TSV.
-        if (call.flag(GlobalOptions.COLUMNS)
-                || (call.settings().format() != Format.CSV
-                        && call.settings().format() != Format.TSV)) {
-            item.put("engine", store.info().kind().engine());
-        }
-        results.add(item);
-        return item;
-    }
+    /** The outcome for one store. A dry run has the reason, and a restart its duration. */
+private record Result(int step, @Unsigned long storeId, String address, String result, String engine, @Nullable String reason, @Nullable Long seconds) {
+Result(int step, StoreStatus store, String result, String reason, Long seconds) {
+this(step, store.id(), store.address(), result, store.info().kind().engine(), reason, seconds);
+}
+}
 
     private void showResults() {
         call.show(
-                new TabularResponse(Json.pretty(Map.of("stores", results)), RollingRestart::table));
+                new TabularResponse(Json.pretty(Map.of("stores", results)), tree -> table()));
     }
 
-    private static Table table(Object tree) {
-        List<String> fields = List.of("step", "store_id", "address", "result", "engine");
-        return new Table(
-                List.of("STEP", "ID", "ADDRESS", "RESULT", "ENGINE"),
-                Json.list(tree, "stores").stream()
-                        .map(item -> fields.stream().map(name -> Json.text(item, name)).toList())
-                        .toList());
-    }
+    private Table table() {
+return new Table(List.of("STEP", "ID", "ADDRESS", "RESULT", "ENGINE"), results.stream().map(one -> List.of(Integer.toString(one.step), Long.toUnsignedString(one.storeId), one.address, one.result, one.engine)).toList());
+}
 
     private static List<Long> ids(List<StoreStatus> stores) {
         return stores.stream().map(StoreStatus::id).toList();

@@ -30,8 +30,8 @@ import org.pdtoolkit.ctl.render.View;
 
 /** {@code store}: lists and deletes stores, and sets their labels and weights. */
 public final class StoreCommand {
-    static final String STORES = "/pd/api/v1/stores";
-    static final String STORE = "/pd/api/v1/store/";
+
+
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
     private static final List<String> CHECKED =
             List.of("up", "offline", "tombstone", "disconnected", "down");
@@ -93,10 +93,9 @@ public final class StoreCommand {
             StoreListing listing = StoreListing.of(call);
             String body =
                     listing.apply(
-                            call.client().get("get the stores", STORES + states(call)).body());
+                            call.client().call("get the stores", StoreApi.STORES.query(states(call))).body());
             call.show(new StoreView(body, Set.of("state", "node_state")).withMaintenance(call));
-            Object list = Json.parse(body);
-            RefusedStore.list(list).forEach(store -> call.note(store.finding()));
+            StoreApi.Stores list = Json.read(StoreApi.STORES, body); RefusedStore.list(list).forEach(store -> call.note(store.finding()));
             UnregisteredStores unregistered = UnregisteredStores.of(list);
             if (!unregistered.ids().isEmpty()) {
                 call.note(unregistered.finding() + "; " + UnregisteredStores.RESTART);
@@ -105,7 +104,7 @@ public final class StoreCommand {
             throw CtlException.usage(
                     "--label and --sort cannot be combined with an id", "omit the id");
         } else {
-            String body = call.client().get("get the store", STORE + id(arguments.get(0))).body();
+            String body = call.client().call("get the store", StoreApi.STORE.at(id(arguments.get(0)))).body();
             call.show(new StoreView(body, Set.of("state")).withMaintenance(call));
         }
     }
@@ -123,7 +122,7 @@ public final class StoreCommand {
                         "'" + word + "' is not a valid state; expected up, offline or tombstone",
                         "for example: pdctl store --state offline");
             }
-            query.append(query.length() == 0 ? "?state=" : "&state=").append(number);
+            query.append(query.length() == 0 ? "state=" : "&state=").append(number);
         }
         return query.toString();
     }
@@ -141,8 +140,8 @@ public final class StoreCommand {
 
     private static void check(Invocation call) {
         String state = capitalized(call.argument(0));
-        String path = STORES + "/check?state=" + ApiCommands.segment(state);
-        call.show(listed(call.client().get("get the stores", path).body()));
+        Route<?> route = StoreApi.IN_STATE.query("state=" + Route.encode(state));
+        call.show(listed(call.client().call("get the stores", route).body()));
     }
 
     /**
@@ -254,7 +253,7 @@ public final class StoreCommand {
     }
 
     private static void cancel(Invocation call, String id) {
-        call.client().post("set store " + id + " to Up", STORE + id + "/state?state=Up", null);
+        call.client().call("set store " + id + " to Up", StoreApi.SET_STATE.at(id).query("state=Up"));
         call.success(Map.of("store_id", id));
     }
 
@@ -275,7 +274,7 @@ public final class StoreCommand {
     }
 
     private static void setLabel(Invocation call) {
-        String path = STORE + id(call.argument(0)) + "/label";
+        String id = id(call.argument(0));
         List<String> words = call.arguments().subList(1, call.arguments().size());
         if (call.flag("--delete")) {
             if (words.size() != 1) {
@@ -283,7 +282,7 @@ public final class StoreCommand {
                         "--delete takes one key", "for example: pdctl store label 1 disk --delete");
             }
             String key = Json.compact(words.get(0));
-            Request request = new Request("delete the label", "DELETE", path, key);
+            Request request = new Request("delete the label", StoreApi.DELETE_LABEL.at(id), key);
             String message = Confirmation.send(call, request).body();
             call.show(new WriteResults.Done(message));
             return;
@@ -293,7 +292,7 @@ public final class StoreCommand {
         if (rewrite) {
             warnOfReservedLabels(call, labels.keySet());
         }
-        WriteResults.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels);
+        WriteResults.post(call, "set labels", StoreApi.SET_LABELS.at(id).query(rewrite ? "force=true" : ""), labels);
     }
 
     private static void warnOfReservedLabels(Invocation call, Set<String> kept) {
@@ -360,7 +359,7 @@ public final class StoreCommand {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("leader", weight(call.argument(1)));
         body.put("region", weight(call.argument(2)));
-        WriteResults.post(call, "set the weight", STORE + id(call.argument(0)) + "/weight", body);
+        WriteResults.post(call, "set the weight", StoreApi.SET_WEIGHT.at(id(call.argument(0))), body);
     }
 
     private static JsonNumber weight(String text) {
@@ -378,7 +377,7 @@ public final class StoreCommand {
                 call,
                 "the records of all tombstone stores will be removed permanently",
                 "remove-tombstone");
-        call.client().delete("remove the tombstone stores", STORES + "/remove-tombstone");
+        call.client().call("remove the tombstone stores", StoreApi.REMOVE_TOMBSTONES);
         call.success(Map.of());
     }
 }

@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.text.Words;
 
 /** {@code store delete}: takes one or several stores offline. */
 final class StoreDeletion {
-    private static final String REPLICATION = "/pd/api/v1/config/replicate";
+
 
     private StoreDeletion() {}
 
@@ -27,8 +27,7 @@ final class StoreDeletion {
         List<String> ids = storeIds.stream().distinct().toList();
         List<Request> requests = new ArrayList<>();
         for (String id : ids) {
-            String path = StoreCommand.STORE + id + (destroyed ? "?force=true" : "");
-            requests.add(new Request("delete store " + id, "DELETE", path, null));
+            requests.add(new Request("delete store " + id, StoreApi.DELETE.at(id).query(destroyed ? "force=true" : "")));
         }
         call.predict(() -> ids.stream().map(id -> effect(call, id)).toList());
         call.stopIfDryRun(requests);
@@ -70,8 +69,7 @@ final class StoreDeletion {
             tikv |= holdsReplicas && named;
         }
         long wanted =
-                Fields.unsigned(
-                        call.client().json("get the settings", REPLICATION), "max-replicas");
+                call.client().get("get the settings", ConfigApi.REPLICATION).maxReplicas();
         if (tikv && !destroyed && left < wanted) {
             throw new CtlException(
                     ExitCode.FAILED,

@@ -21,7 +21,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** {@code store limit}: shows and sets how many peers a store may add and remove per minute. */
 final class StoreLimits {
-    private static final String LIMITS = StoreCommand.STORES + "/limit";
+
     private static final List<String> TYPES = List.of("add-peer", "remove-peer");
     private static final String ALL = "all";
     private static final String EXAMPLE = "for example: pdctl store limit 1 30 add-peer";
@@ -90,9 +90,9 @@ final class StoreLimits {
             call.note("no RATE was given, so no limit is changed");
         }
         if (words.size() <= 1) {
-            String query = type.isEmpty() ? "" : "?type=" + type;
+            String query = type.isEmpty() ? "" : "type=" + type;
             ApiCommands.show(
-                    call, "get the store limits", LIMITS + query, HotspotTables::fromStoreToMetric);
+                    call, "get the store limits", StoreApi.LIMITS.query(query), HotspotTables::fromStoreToMetric);
             return;
         }
         JsonNumber rate = rate(words.removeLast());
@@ -111,7 +111,7 @@ final class StoreLimits {
             WriteResults.post(
                     call,
                     "set the store limit",
-                    StoreCommand.STORE + StoreCommand.id(whom) + "/limit",
+                    StoreApi.SET_LIMIT.at(StoreCommand.id(whom)),
                     body);
             return;
         }
@@ -129,7 +129,7 @@ final class StoreLimits {
             requireMatchingStore(call, labels);
             body.put("labels", labels);
         }
-        WriteResults.post(call, "set the store limit", LIMITS, body);
+        WriteResults.post(call, "set the store limit", StoreApi.SET_LIMITS, body);
     }
 
     /** Removes the final TYPE from the arguments and returns it, or returns an empty string. */

@@ -36,21 +36,14 @@ record StoreListing(List<List<Map.Entry<String, String>>> selectors, String orde
 
     /** Returns PD's list with only the selected stores, in order. */
     String apply(String body) {
-        if (isPlain() || !(Json.parse(body) instanceof Map<?, ?> list)) {
-            return body;
-        }
-        List<Object> stores =
-                StoreStatus.list(list).stream()
+        if (isPlain()) { return body; } StoreApi.Stores list = Json.read(StoreApi.STORES, body); List<StoreApi.Store> stores = list.stores().stream().map(StoreStatus::new)
                         .filter(this::isSelected)
                         .sorted(
                                 Comparator.comparingLong(
                                         store -> order == null ? 0 : -measure(store)))
                         .map(StoreStatus::item)
                         .toList();
-        Map<Object, Object> selected = new LinkedHashMap<>(list);
-        selected.put("count", stores.size());
-        selected.put("stores", stores);
-        return Json.pretty(selected);
+        return Json.pretty(new StoreApi.Stores(stores.size(), stores, list.unregisteredStores(), list.refusedStores()));
     }
 
     private boolean isSelected(StoreStatus store) {

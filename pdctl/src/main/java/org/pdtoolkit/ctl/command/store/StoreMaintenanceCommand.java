@@ -98,39 +98,31 @@ final class StoreMaintenanceCommand {
     }
 
     private static void list(Invocation call) {
-        Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
-        List<Object> items = new ArrayList<>();
-        for (Entry entry : StoreMaintenance.of(call.client()).list().values()) {
-            StoreStatus store = stores.getOrDefault(entry.store(), new StoreStatus(Map.of()));
-            Map<String, Object> item = new LinkedHashMap<>();
-            item.put("store_id", StoreStatus.json(entry.store()));
-            item.put("address", store.address());
-            item.put("state", store.state());
-            item.put("leader_count", store.leaderCount());
-            item.put("restarted", store.startTime() != 0 && store.startTime() != entry.startTime());
-            item.put("since", Times.utc(entry.since()));
-            item.put("expires", entry.expires().map(Times::utc).orElse(null));
-            item.put("who", entry.who());
-            items.add(item);
-        }
-        call.show(
-                new TabularResponse(
-                        Json.pretty(Map.of("stores", items)),
-                        tree -> table(tree, call.client().now())));
-    }
+Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
+List<Row> rows = StoreMaintenance.of(call.client()).list().values().stream().map(entry -> Row.of(entry, stores.get(entry.store()))).toList();
+call.show(new TabularResponse(Json.pretty(Map.of("stores", rows)), tree -> table(rows, call.client().now())));
+}
 
-    private static Table table(Object tree, Instant now) {
+/** A store in maintenance. Its record may have been removed meanwhile. */
+private record Row(@Unsigned long storeId, String address, String state, long leaderCount, boolean restarted, String since, String expires, String who) {
+static Row of(Entry entry, StoreStatus store) {
+boolean known = store != null;
+return new Row(entry.store(), known ? store.address() : "", known ? store.state() : "", known ? store.leaderCount() : 0, known && store.startTime() != 0 && store.startTime() != entry.startTime(), Times.utc(entry.since()), entry.expires().map(Times::utc).orElse(null), entry.who());
+}
+}
+
+    private static Table table(List<Row> stores, Instant now) {
         List<List<String>> rows = new ArrayList<>();
-        for (Object item : Json.list(tree, "stores")) {
+        for (Row item : stores) {
             rows.add(
                     List.of(
-                            Json.text(item, "store_id"),
-                            Json.text(item, "state"),
-                            Json.text(item, "leader_count"),
-                            Json.text(item, "restarted").equals("true") ? "yes" : "no",
-                            relative(Json.text(item, "since"), now),
-                            relative(Json.text(item, "expires"), now),
-                            Json.text(item, "who")));
+                            Long.toUnsignedString(item.storeId),
+                            item.state(),
+                            Long.toString(item.leaderCount),
+                            item.restarted ? "yes" : "no",
+                            relative(item.since(), now),
+                            relative(Objects.toString(item.expires, ""), now),
+                            item.who()));
         }
         return rows.isEmpty()
                 ? new Table(List.of(), List.of(List.of("no store is in maintenance")))

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.store;
 
+import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +17,6 @@ import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -73,7 +73,7 @@ final class StoreRestartCommand {
         List<Long> named =
                 StoreSelection.isEmpty(call) ? List.of() : StoreSelection.read(call, EXAMPLE);
         Members members =
-                Members.parse(call.client().get("get the cluster id", Members.PATH).body());
+                call.client().members();
         Map<Long, StoreStatus> all = StoreStatus.readAll(call.client());
         try (RestartJournal journal =
                 RestartJournal.open(call.session().console(), members.clusterId())) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.RaftApi.Election;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -19,8 +19,8 @@ class ElectionDiagramTest {
               {"voter": "%s", "result": "%s", "reason": "%s"}]}
             """;
 
-    private static ElectionRecord election(String... rounds) {
-        return ElectionRecord.parse(
+    private static Election election(String... rounds) {
+        return Election.parse(
                 Json.parse(
                         """
                         {"time": "2026-03-01T10:00:00Z", "term": 4, "leader": "pd3",
@@ -32,7 +32,7 @@ class ElectionDiagramTest {
 
     @Test
     void aFailedRoundAndItsReasonAreShown() {
-        ElectionRecord election =
+        Election election =
                 election(
                         ROUND.formatted(
                                 "pd2", "pre-vote", 330, "pd3", "refused", "its log is newer"),
