@@ -21,7 +21,6 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.client.Transport;
 import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.LeaderRpc;
 
 /** A real pd-server with three stores and region 100, led by store 1. */
@@ -82,7 +81,8 @@ final class ReleasedPd implements AutoCloseable {
         }
         await(() -> {
             heartbeats();
-            return client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains("balance-hot-region-scheduler");
+            return client.get("get the schedulers", SchedulingApi.SCHEDULERS)
+                    .contains("balance-hot-region-scheduler");
         });
         Cli.run("-u", url, "scheduler", "add", PdReleasesTest.SLOW);
         await(() -> {

@@ -19,7 +19,8 @@ public final class AdminApi {
     public static final Route<Object> DELETE_INVALID_RECORD =
             Route.of("DELETE", V1 + "admin/invalid-record");
     public static final Route<Object> THREADS = Route.of("GET", V1 + "debug/threads");
-    public static final Route<Options> OPTIONS = Route.of("GET", V1 + "debug/options").returning(Options.class);
+    public static final Route<Options> OPTIONS =
+            Route.of("GET", V1 + "debug/options").returning(Options.class);
     public static final Route<Object> OPENAPI = Route.of("GET", V1 + "openapi.json");
     public static final Route<Object> SWAGGER = Route.of("GET", "/swagger/doc.json");
     public static final Route<Marker> MARKER =
@@ -91,6 +92,7 @@ public final class AdminApi {
     /** A maintenance task, which keeps others from starting. */
     public record Task(String type, String id, long startTimestamp, String description) {}
 
-/** The options of a member that pdctl interprets. The server lists all, as strings. */
-public record Options(@Named("leader-priority-check-interval") String leaderPriorityCheckInterval) {}
+    /** The options of a member that pdctl interprets. The server lists all, as strings. */
+    public record Options(
+            @Named("leader-priority-check-interval") String leaderPriorityCheckInterval) {}
 }

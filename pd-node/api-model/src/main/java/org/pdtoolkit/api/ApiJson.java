@@ -9,7 +9,9 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
 import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.units.PlainTree;
@@ -81,51 +83,53 @@ public final class ApiJson {
      * Reads a record of which one list or map is too large to hold. Passes its elements on, except
      * null ones, and skips any other list or map. All of them are empty in the result.
      */
-    static <T> T stream(Class<T> type, String field, InputStream body, Elements elements) throws IOException {
-try (JsonParser in = FACTORY.createParser(body)) {
-in.nextToken();
-T rest = stream(type, field, in, elements);
-// Reads the end of the body, so that a truncated response fails.
-if (in.getParsingContext().inRoot()) {
-in.nextToken();
-}
-return rest;
-}
-}
+    static <T> T stream(Class<T> type, String field, InputStream body, Elements elements)
+            throws IOException {
+        try (JsonParser in = FACTORY.createParser(body)) {
+            in.nextToken();
+            T rest = stream(type, field, in, elements);
+            // Reads the end of the body, so that a truncated response fails.
+            if (in.getParsingContext().inRoot()) {
+                in.nextToken();
+            }
+            return rest;
+        }
+    }
 
-static <T> T stream(Class<T> type, String field, JsonParser in, Elements elements) throws IOException {
-Map<String, Object> rest = new HashMap<>();
-StrictReaders.expect(in, JsonToken.START_OBJECT, "an object");
-while (in.nextToken() == JsonToken.FIELD_NAME) {
-String name = in.currentName();
-boolean nested = in.nextToken().isStructStart();
-rest.put(name, nested ? null : tree(in));
-if (!name.equals(field) || !nested) {
-in.skipChildren();
-} else if (!readElements(in, elements)) {
-break;
-}
-}
-return convert(type, rest);
-}
+    static <T> T stream(Class<T> type, String field, JsonParser in, Elements elements)
+            throws IOException {
+        Map<String, Object> rest = new HashMap<>();
+        StrictReaders.expect(in, JsonToken.START_OBJECT, "an object");
+        while (in.nextToken() == JsonToken.FIELD_NAME) {
+            String name = in.currentName();
+            boolean nested = in.nextToken().isStructStart();
+            rest.put(name, nested ? null : tree(in));
+            if (!name.equals(field) || !nested) {
+                in.skipChildren();
+            } else if (!readElements(in, elements)) {
+                break;
+            }
+        }
+        return convert(type, rest);
+    }
 
-/** Passes on the elements of a document that is a list. */
-static void streamList(InputStream body, Elements elements) throws IOException {
-try (JsonParser in = FACTORY.createParser(body)) {
-if (in.nextToken() != JsonToken.VALUE_NULL) {
-readElements(StrictReaders.expect(in, JsonToken.START_ARRAY, "a list"), elements);
-}
-}
-}
+    /** Passes on the elements of a document that is a list. */
+    static void streamList(InputStream body, Elements elements) throws IOException {
+        try (JsonParser in = FACTORY.createParser(body)) {
+            if (in.nextToken() != JsonToken.VALUE_NULL) {
+                readElements(StrictReaders.expect(in, JsonToken.START_ARRAY, "a list"), elements);
+            }
+        }
+    }
 
-private static boolean readElements(JsonParser in, Elements elements) throws IOException {
-while (!in.nextValue().isStructEnd()) {
-if (!in.hasToken(JsonToken.VALUE_NULL) && !elements.read(in)) {
-return false;
-}
-}
-return true;
-}
+    private static boolean readElements(JsonParser in, Elements elements) throws IOException {
+        while (!in.nextValue().isStructEnd()) {
+            if (!in.hasToken(JsonToken.VALUE_NULL) && !elements.read(in)) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /** Reads a value from a tree, such as a part of a file that a user wrote in YAML. */
     public static <T> T convert(Class<T> type, Object tree) {

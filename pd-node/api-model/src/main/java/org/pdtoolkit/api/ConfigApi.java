@@ -4,6 +4,7 @@ import static org.pdtoolkit.api.Route.V1;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The settings of the cluster. */
 public final class ConfigApi {
@@ -51,31 +52,39 @@ public final class ConfigApi {
             Replication replication,
             @Named("label-property") Map<String, List<StoreApi.Label>> labelProperty,
             @Named("replication-mode") ReplicationMode replicationMode,
-            @Named("cluster-version") String clusterVersion, @Added @Named("data-dir") String dataDir, @Added @Named("enable-local-tso") boolean enableLocalTso, @Added @Named("LeaderPriorityCheckInterval") String leaderPriorityCheckInterval, @Added Security security, @Added Metric metric, @Named("pd-server") Server pdServer) {
-/** Returns the method of encryption at rest, or an empty string. */
-public String encryption() {
-return security == null || security.encryption == null ? "" : security.encryption.method;
-}
+            @Named("cluster-version") String clusterVersion,
+            @Added @Named("data-dir") String dataDir,
+            @Added @Named("enable-local-tso") boolean enableLocalTso,
+            @Added @Named("LeaderPriorityCheckInterval") String leaderPriorityCheckInterval,
+            @Added Security security,
+            @Added Metric metric,
+            @Named("pd-server") Server pdServer) {
+        /** Returns the method of encryption at rest, or an empty string. */
+        public String encryption() {
+            return security == null || security.encryption == null
+                    ? ""
+                    : security.encryption.method;
+        }
 
-/** Returns the labels of the stores that must not have leaders. */
-public List<StoreApi.Label> rejectingLabels() {
-return Objects.requireNonNullElse(labelProperty.get("reject-leader"), List.of());
-}
-}
+        /** Returns the labels of the stores that must not have leaders. */
+        public List<StoreApi.Label> rejectingLabels() {
+            return Objects.requireNonNullElse(labelProperty.get("reject-leader"), List.of());
+        }
+    }
 
     /** The security settings of the responding member. */
-public record Security(@Added Encryption encryption) {}
+    public record Security(@Added Encryption encryption) {}
 
-/** Encryption at rest. */
-public record Encryption(@Added @Named("data-encryption-method") String method) {}
+    /** Encryption at rest. */
+    public record Encryption(@Added @Named("data-encryption-method") String method) {}
 
-/** The Prometheus gateway to which pd-server pushes its metrics. */
-public record Metric(@Added String address) {}
+    /** The Prometheus gateway to which pd-server pushes its metrics. */
+    public record Metric(@Added String address) {}
 
-/** The settings of the section {@code pd-server} that pdctl interprets. */
-public record Server(@Added @Named("block-safe-point-v1") boolean blockSafePointV1) {}
+    /** The settings of the section {@code pd-server} that pdctl interprets. */
+    public record Server(@Added @Named("block-safe-point-v1") boolean blockSafePointV1) {}
 
-/** The log of the responding member. */
+    /** The log of the responding member. */
     public record Log(String level) {}
 
     /** The scheduling settings that pdctl interprets. */
@@ -104,7 +113,8 @@ public record Server(@Added @Named("block-safe-point-v1") boolean blockSafePoint
             @Named("enable-replace-offline-replica") boolean enableReplaceOfflineReplica,
             @Named("enable-make-up-replica") boolean enableMakeUpReplica,
             @Named("enable-remove-extra-replica") boolean enableRemoveExtraReplica,
-            @Named("store-limit") @Added Map<String, StoreApi.Limit> storeLimit, @Named("schedulers-v2") @Added List<StoredScheduler> schedulersV2) {
+            @Named("store-limit") @Added Map<String, StoreApi.Limit> storeLimit,
+            @Named("schedulers-v2") @Added List<StoredScheduler> schedulersV2) {
         /** Returns whether the store limits are rates. */
         public boolean limitsRates() {
             return !storeLimitVersion.equals("v2");

@@ -9,7 +9,8 @@ public final class EtcdApi {
     public static final Route<Object> READYZ = Route.of(Route.ANY, "/readyz");
 
     /** A read that a member can serve only with a leader and a quorum. */
-    public static final Route<Object> LINEARIZABLE_READ = Route.of("GET", "/health?exclude=NOSPACE");
+    public static final Route<Object> LINEARIZABLE_READ =
+            Route.of("GET", "/health?exclude=NOSPACE");
 
-private EtcdApi() {}
+    private EtcdApi() {}
 }

@@ -2,8 +2,15 @@ package org.pdtoolkit.api;
 
 import static org.pdtoolkit.api.Route.V1;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The current load of stores, regions and buckets. */
 public final class HotApi {
@@ -17,13 +24,22 @@ public final class HotApi {
 
     /** The hot peers and the hot leaders, by store id. Both programs stream this response. */
     public record HotRegions(Map<String, HotStore> asPeer, Map<String, HotStore> asLeader) {
-/** Returns one peer of each region, its leader if that is hot, by falling byte rate. */
-public List<HotPeer> hottest() {
-Map<Long, HotPeer> regions = new LinkedHashMap<>();
-Stream.concat(asLeader.values().stream(), asPeer.values().stream()).filter(Objects::nonNull).flatMap(store -> store.statistics.stream()).forEach(peer -> regions.merge(peer.regionId, peer, (known, other) -> other.isLeader ? other : known));
-return regions.values().stream().sorted(Comparator.comparingDouble(peer -> -peer.flowBytes)).toList();
-}
-}
+        /** Returns one peer of each region, its leader if that is hot, by falling byte rate. */
+        public List<HotPeer> hottest() {
+            Map<Long, HotPeer> regions = new LinkedHashMap<>();
+            Stream.concat(asLeader.values().stream(), asPeer.values().stream())
+                    .filter(Objects::nonNull)
+                    .flatMap(store -> store.statistics.stream())
+                    .forEach(peer ->
+                            regions.merge(
+                                    peer.regionId,
+                                    peer,
+                                    (known, other) -> other.isLeader ? other : known));
+            return regions.values().stream()
+                    .sorted(Comparator.comparingDouble(peer -> -peer.flowBytes))
+                    .toList();
+        }
+    }
 
     /** The rates of a store, those of its hot peers together, and those peers. */
     public record HotStore(
@@ -68,10 +84,15 @@ return regions.values().stream().sorted(Comparator.comparingDouble(peer -> -peer
             @Added @Named("cpu-read-rate") Map<String, Double> cpuReadRate) {}
 
     /** Streams the stores of {@link HotRegions#asLeader}. A large cluster's do not fit the heap. */
-    public static void forEachLeaderStore(InputStream body, Consumer<HotStore> action) throws IOException {
-        ApiJson.stream(HotRegions.class, "as_leader", body, in -> {
-            action.accept(ApiJson.read(HotStore.class, in));
-            return true;
-        });
+    public static void forEachLeaderStore(InputStream body, Consumer<HotStore> action)
+            throws IOException {
+        ApiJson.stream(
+                HotRegions.class,
+                "as_leader",
+                body,
+                in -> {
+                    action.accept(ApiJson.read(HotStore.class, in));
+                    return true;
+                });
     }
 }

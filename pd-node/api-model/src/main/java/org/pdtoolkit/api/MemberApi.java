@@ -12,7 +12,8 @@ public final class MemberApi {
             Route.of("GET", V1 + "members").returning(Members.class);
     public static final Route<Member> LEADER =
             Route.of("GET", V1 + "leader").returning(Member.class);
-    public static final Route<Object> SET_PRIORITY = Route.of("POST", V1 + "members/name/{name}").taking(Priority.class);
+    public static final Route<Object> SET_PRIORITY =
+            Route.of("POST", V1 + "members/name/{name}").taking(Priority.class);
     public static final Route<Object> DELETE_BY_NAME =
             Route.of("DELETE", V1 + "members/name/{name}");
     public static final Route<Object> DELETE_BY_ID = Route.of("DELETE", V1 + "members/id/{id}");
@@ -26,7 +27,8 @@ public final class MemberApi {
             Route.of("GET", "/pd/health").listing(MemberHealth.class);
     public static final Route<Object> PING = Route.of("GET", V1 + "ping");
     public static final Route<Object> OLD_PING = Route.of("GET", "/pd/ping");
-    public static final Route<Version> VERSION = Route.of("GET", V1 + "version").returning(Version.class);
+    public static final Route<Version> VERSION =
+            Route.of("GET", V1 + "version").returning(Version.class);
     public static final Route<BuildStatus> STATUS =
             Route.of("GET", V1 + "status").returning(BuildStatus.class);
     public static final Route<Object> READY = Route.of("GET", V2 + "ready");
@@ -34,9 +36,10 @@ public final class MemberApi {
     public static final Route<Object> READYZ = Route.of("GET", V2 + "readyz");
 
     /** Only pd-server serves this route, and only in microservice mode. */
-public static final Route<Object> SERVICE_MEMBERS = Route.of("GET", V2 + "ms/members/{service}");
+    public static final Route<Object> SERVICE_MEMBERS =
+            Route.of("GET", V2 + "ms/members/{service}");
 
-private MemberApi() {}
+    private MemberApi() {}
 
     /**
      * A PD member. Every field is absent for an allocator without a leader.
@@ -54,6 +57,12 @@ private MemberApi() {}
             @Omitted String binaryVersion,
             @Omitted String gitHash,
             @Omitted String dcLocation) {
+        /** Returns a member of which no more is known. */
+        public static Member of(String name, String id, List<String> clientUrls) {
+            return new Member(
+                    name, Long.parseUnsignedLong(id), List.of(), clientUrls, 0, "", "", "", "");
+        }
+
         /** Returns the member id as an unsigned decimal. */
         public String id() {
             return Long.toUnsignedString(memberId);
@@ -80,6 +89,11 @@ private MemberApi() {}
             if (pdLeader != null && members.isEmpty()) {
                 throw InvalidJsonException.missing("members");
             }
+        }
+
+        /** Returns a list without leaders and without a cluster id. */
+        public static Members of(List<Member> members) {
+            return new Members(new Header(0), members, null, null, false, Map.of());
         }
 
         /** Returns the cluster id as an unsigned decimal. */
@@ -133,9 +147,10 @@ private MemberApi() {}
             long startTimestamp,
             @Added String kernelType) {}
 
-/** The request that sets a leader priority: a number, of which PD drops the fraction. */
-public record Priority(@Named("leader-priority") Object leaderPriority) {}
+    /** The request that sets a leader priority: a number, of which PD drops the fraction. */
+    public record Priority(@Named("leader-priority") Object leaderPriority) {}
 
-/** The version that a member announces. Only some releases of pd-server fill in the rest. */
-public record Version(String version, @Added String buildTime, @Added String hash, @Added String branch) {}
+    /** The version that a member announces. Only some releases of pd-server fill in the rest. */
+    public record Version(
+            String version, @Added String buildTime, @Added String hash, @Added String branch) {}
 }

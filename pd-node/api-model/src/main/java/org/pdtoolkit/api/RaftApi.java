@@ -49,13 +49,14 @@ public final class RaftApi {
          * Returns the time from the last contact with the previous leader until the new one served.
          */
         public long totalMillis() {
-            return detectionMs + leaderlessMs + claimMs + prepareMs; }
+            return detectionMs + leaderlessMs + claimMs + prepareMs;
+        }
 
-/** Returns why the previous leader handed over, or an empty string if it did not. */
-public String transferReason() {
-String prefix = "handed over: ";
-return cause.startsWith(prefix) ? cause.substring(prefix.length()) : "";
-}
+        /** Returns why the previous leader handed over, or an empty string if it did not. */
+        public String transferReason() {
+            String prefix = "handed over: ";
+            return cause.startsWith(prefix) ? cause.substring(prefix.length()) : "";
+        }
     }
 
     /**

@@ -1,38 +1,53 @@
 package org.pdtoolkit.api;
 
+import static org.pdtoolkit.api.Route.V1;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.Epoch;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
-import static org.pdtoolkit.api.Route.V1;
-
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionRun;
 
 /** The regions, and statistics about them. */
 public final class RegionApi {
-    public static final Route<Regions> REGIONS = Route.of("GET", V1 + "regions").returning(Regions.class);
+    public static final Route<Regions> REGIONS =
+            Route.of("GET", V1 + "regions").returning(Regions.class);
     public static final Route<RegionCount> COUNT =
             Route.of("GET", V1 + "regions/count").returning(RegionCount.class);
-    public static final Route<RegionInfo> BY_ID = Route.of("GET", V1 + "region/id/{id}").returning(RegionInfo.class);
-    public static final Route<RegionInfo> BY_KEY = Route.of("GET", V1 + "region/key/{%key}").returning(RegionInfo.class);
-    public static final Route<Regions> SCAN = Route.of("GET", V1 + "regions/key").returning(Regions.class);
-    public static final Route<Regions> QUERY = Route.of("GET", V1 + "regions/query").returning(Regions.class);
-    public static final Route<Regions> OF_STORE = Route.of("GET", V1 + "regions/store/{id}").returning(Regions.class);
-    public static final Route<Regions> OF_KEYSPACE = Route.of("GET", V1 + "regions/keyspace/id/{id}").returning(Regions.class);
-    public static final Route<Regions> SIBLINGS = Route.of("GET", V1 + "regions/sibling/{id}").returning(Regions.class);
-    public static final Route<Regions> TOP = Route.of("GET", V1 + "regions/{measure}").returning(Regions.class);
-    public static final Route<Regions> CHECK = Route.of("GET", V1 + "regions/check/{condition}").returning(Regions.class);
+    public static final Route<RegionInfo> BY_ID =
+            Route.of("GET", V1 + "region/id/{id}").returning(RegionInfo.class);
+    public static final Route<RegionInfo> BY_KEY =
+            Route.of("GET", V1 + "region/key/{%key}").returning(RegionInfo.class);
+    public static final Route<Regions> SCAN =
+            Route.of("GET", V1 + "regions/key").returning(Regions.class);
+    public static final Route<Regions> QUERY =
+            Route.of("GET", V1 + "regions/query").returning(Regions.class);
+    public static final Route<Regions> OF_STORE =
+            Route.of("GET", V1 + "regions/store/{id}").returning(Regions.class);
+    public static final Route<Regions> OF_KEYSPACE =
+            Route.of("GET", V1 + "regions/keyspace/id/{id}").returning(Regions.class);
+    public static final Route<Regions> SIBLINGS =
+            Route.of("GET", V1 + "regions/sibling/{id}").returning(Regions.class);
+    public static final Route<Regions> TOP =
+            Route.of("GET", V1 + "regions/{measure}").returning(Regions.class);
+    public static final Route<Regions> CHECK =
+            Route.of("GET", V1 + "regions/check/{condition}").returning(Regions.class);
     public static final Route<Object> SIZE_HISTOGRAM =
             Route.of("GET", V1 + "regions/check/hist-size");
     public static final Route<Object> KEYS_HISTOGRAM =
             Route.of("GET", V1 + "regions/check/hist-keys");
-    public static final Route<List<List<String>>> HOLES = Route.of("GET", V1 + "regions/range-holes").listingLists();
+    public static final Route<List<List<String>>> HOLES =
+            Route.of("GET", V1 + "regions/range-holes").listingLists();
     public static final Route<Repairs> REPAIRS =
             Route.of("GET", V1 + "regions/repairs").returning(Repairs.class);
     public static final Route<String> REPLICATED =
@@ -60,14 +75,18 @@ public final class RegionApi {
     }
 
     /** Streams a response of {@link #RANGE_STATS}. */
-public static void forEachRun(InputStream body, Consumer<RegionRun> action) throws IOException {
-ApiJson.stream(Runs.class, "ranges", body, in -> {
-action.accept(ApiJson.read(Run.class, in).run());
-return true;
-});
-}
+    public static void forEachRun(InputStream body, Consumer<RegionRun> action) throws IOException {
+        ApiJson.stream(
+                Runs.class,
+                "ranges",
+                body,
+                in -> {
+                    action.accept(ApiJson.read(Run.class, in).run());
+                    return true;
+                });
+    }
 
-/** The number of regions. The list is always null. */
+    /** The number of regions. The list is always null. */
     public record RegionCount(long count, @Added List<Object> regions) {}
 
     /**
@@ -143,9 +162,7 @@ return true;
         }
 
         public RegionRun run() {
-            KeySpan span =
-                    new KeySpan(
-                            key("start_key", startKey), key("end_key", endKey));
+            KeySpan span = new KeySpan(key("start_key", startKey), key("end_key", endKey));
             return new RegionRun(span, count, unreported, sizeMib, keys, writeRate, readRate);
         }
     }
@@ -157,7 +174,12 @@ return true;
      * @param unreported for {@link #QUERY}, the examined regions of which there is no heartbeat
      * @param stores for {@link #OF_STORE}, the number of stores that the list covers
      */
-    public record Regions(long count, @Nullable Long matched, @Nullable Long unreported, @Nullable Long stores, List<RegionInfo> regions) {}
+    public record Regions(
+            long count,
+            @Nullable Long matched,
+            @Nullable Long unreported,
+            @Nullable Long stores,
+            List<RegionInfo> regions) {}
 
     /**
      * A region, with its keys in hex and its size in MiB. The server has a writer of its own for
@@ -166,23 +188,67 @@ return true;
      * @param samePlacement how many regions this one stands for, with the parameter {@code
      *     distinct}. It then has only its id and its peers
      */
-    public record RegionInfo(@Unsigned long id, @Nullable String startKey, @Nullable String endKey, @Nullable RegionEpoch epoch, @Omitted List<RegionPeer> peers, @Nullable RegionPeer leader, @Omitted List<DownPeer> downPeers, @Omitted List<RegionPeer> pendingPeers, @Added long cpuUsage, @Added long writtenBytes, @Added long readBytes, @Nullable Long approximateSize, @Added long approximateKeys, @Omitted long samePlacement) {
+    public record RegionInfo(
+            @Unsigned long id,
+            @Nullable String startKey,
+            @Nullable String endKey,
+            @Nullable RegionEpoch epoch,
+            @Omitted List<RegionPeer> peers,
+            @Nullable RegionPeer leader,
+            @Omitted List<DownPeer> downPeers,
+            @Omitted List<RegionPeer> pendingPeers,
+            @Added long cpuUsage,
+            @Added long writtenBytes,
+            @Added long readBytes,
+            @Nullable Long approximateSize,
+            @Added long approximateKeys,
+            @Omitted long samePlacement) {
         public RegionInfo {
-            if (samePlacement == 0 && (startKey == null || endKey == null || approximateSize == null)) {
-                throw InvalidJsonException.missing(startKey == null ? "start_key" : endKey == null ? "end_key" : "approximate_size");
+            if (samePlacement == 0
+                    && (startKey == null || endKey == null || approximateSize == null)) {
+                throw InvalidJsonException.missing(
+                        startKey == null
+                                ? "start_key"
+                                : endKey == null ? "end_key" : "approximate_size");
             }
         }
 
         /** Returns the region in the scheduler's type. */
         public Region region() {
-            Region.Builder region = Region.builder(id).span(startKey == null ? KeySpan.ALL : new KeySpan(key("start_key", startKey), key("end_key", endKey)));
+            Region.Builder region =
+                    Region.builder(id)
+                            .span(
+                                    startKey == null
+                                            ? KeySpan.ALL
+                                            : new KeySpan(
+                                                    key("start_key", startKey),
+                                                    key("end_key", endKey)));
             List<Peer> all = new ArrayList<>(peers.size());
             peers.forEach(peer -> all.add(peer.peer()));
-            region.peers(all).leader(leader == null || leader.id == 0 && leader.storeId == 0 ? null : leader.peer());
+            region.peers(all)
+                    .leader(
+                            leader == null || leader.id == 0 && leader.storeId == 0
+                                    ? null
+                                    : leader.peer());
             pendingPeers.forEach(peer -> region.pending(peer.peer()));
             downPeers.forEach(down -> region.down(down.peer.peer(), down.downSeconds));
             long size = approximateSize == null ? 0 : approximateSize;
-            return region.epoch(epoch == null ? new Epoch(0, 0) : new Epoch(epoch.version, epoch.confVer)).flow(new RegionFlow(size, approximateKeys, writtenBytes, 0, readBytes, 0, 0, cpuUsage, 0)).build();
+            return region.epoch(
+                            epoch == null
+                                    ? new Epoch(0, 0)
+                                    : new Epoch(epoch.version, epoch.confVer))
+                    .flow(
+                            new RegionFlow(
+                                    size,
+                                    approximateKeys,
+                                    writtenBytes,
+                                    0,
+                                    readBytes,
+                                    0,
+                                    0,
+                                    cpuUsage,
+                                    0))
+                    .build();
         }
     }
 
@@ -194,7 +260,12 @@ return true;
      *
      * @param role a value of {@code metapb.PeerRole}
      */
-    public record RegionPeer(@Omitted @Unsigned long id, @Omitted @Unsigned long storeId, @Omitted int role, @Omitted boolean isLearner, @Omitted boolean isWitness) {
+    public record RegionPeer(
+            @Omitted @Unsigned long id,
+            @Omitted @Unsigned long storeId,
+            @Omitted int role,
+            @Omitted boolean isLearner,
+            @Omitted boolean isWitness) {
         private static final List<PeerRole> ROLES = List.of(PeerRole.values());
 
         Peer peer() {

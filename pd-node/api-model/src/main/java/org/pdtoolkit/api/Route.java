@@ -54,37 +54,44 @@ public final class Route<T> {
     }
 
     /** For a list of lists of strings. */
-Route<List<List<String>>> listingLists() {
-return new Route<>(method, path, Shape.LIST, List.class, request);
-}
+    Route<List<List<String>>> listingLists() {
+        return new Route<>(method, path, Shape.LIST, List.class, request);
+    }
 
-<R> Route<Map<String, R>> mapping(Class<R> type) {
+    <R> Route<Map<String, R>> mapping(Class<R> type) {
         return new Route<>(method, path, Shape.MAP, type, request);
     }
 
     /** Returns the route with its response as a tree, for a caller that treats all fields alike. */
-public Route<Object> raw() {
-return new Route<>(method, path, Shape.ONE, Object.class, request);
-}
+    public Route<Object> raw() {
+        return new Route<>(method, path, Shape.ONE, Object.class, request);
+    }
 
-Route<T> taking(Class<?> body) {
+    Route<T> taking(Class<?> body) {
         return new Route<>(method, path, shape, response, body);
     }
 
     /** Fills the placeholders in their order. Percent-encodes each value; a long is unsigned. */
     public Route<T> at(Object... values) {
-Route<T> filled = this;
-for (Object value : values) {
-filled = filled.atEncoded(value instanceof Long id ? Long.toUnsignedString(id) : encode(value.toString()));
-}
-return filled;
-}
+        Route<T> filled = this;
+        for (Object value : values) {
+            filled =
+                    filled.atEncoded(
+                            value instanceof Long id
+                                    ? Long.toUnsignedString(id)
+                                    : encode(value.toString()));
+        }
+        return filled;
+    }
 
-/** Fills the first placeholder with a value that is already encoded. */
-public Route<T> atEncoded(String value) {
-String filled = path.substring(0, path.indexOf('{')) + value + path.substring(path.indexOf('}') + 1);
-return new Route<>(method, filled, shape, response, request);
-}
+    /** Fills the first placeholder with a value that is already encoded. */
+    public Route<T> atEncoded(String value) {
+        String filled =
+                path.substring(0, path.indexOf('{'))
+                        + value
+                        + path.substring(path.indexOf('}') + 1);
+        return new Route<>(method, filled, shape, response, request);
+    }
 
     /** Percent-encodes a path segment or the value of a parameter. */
     public static String encode(String text) {

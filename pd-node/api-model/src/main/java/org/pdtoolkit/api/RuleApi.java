@@ -2,7 +2,13 @@ package org.pdtoolkit.api;
 
 import static org.pdtoolkit.api.Route.V1;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleGroup;
@@ -100,11 +106,27 @@ public final class RuleApi {
         }
 
         /** Returns what the rule demands, without its name, its metadata and its default values. */
-public RuleEdit content() {
-return new RuleEdit("", "", index, override, startKey.toLowerCase(Locale.ROOT), endKey.toLowerCase(Locale.ROOT), role, isWitness, count == 0 ? null : count, labelConstraints, locationLabels.isEmpty() ? null : locationLabels, isolationLevel.isEmpty() ? null : isolationLevel, 0, 0, "", false);
-}
+        public RuleEdit content() {
+            return new RuleEdit(
+                    "",
+                    "",
+                    index,
+                    override,
+                    startKey.toLowerCase(Locale.ROOT),
+                    endKey.toLowerCase(Locale.ROOT),
+                    role,
+                    isWitness,
+                    count == 0 ? null : count,
+                    labelConstraints,
+                    locationLabels.isEmpty() ? null : locationLabels,
+                    isolationLevel.isEmpty() ? null : isolationLevel,
+                    0,
+                    0,
+                    "",
+                    false);
+        }
 
-/** Returns the rule in the scheduler's type, without its version and time of creation. */
+        /** Returns the rule in the scheduler's type, without its version and time of creation. */
         public RuleInput input() {
             return new RuleInput(
                     groupId,
@@ -175,38 +197,103 @@ return new RuleEdit("", "", index, override, startKey.toLowerCase(Locale.ROOT), 
      *
      * @param action {@code add} or {@code del}, in a {@link #BATCH}
      */
-    public record RuleEdit(@Omitted String groupId, @Omitted String id, @Omitted long index, @Omitted boolean override, @Omitted String startKey, @Omitted String endKey, @Omitted String role, @Omitted boolean isWitness, @Nullable Long count, @Omitted List<Constraint> labelConstraints, @Nullable List<String> locationLabels, @Nullable String isolationLevel, @Omitted long version, @Omitted long createTimestamp, @Omitted String action, @Omitted boolean deleteByIdPrefix) {
+    public record RuleEdit(
+            @Omitted String groupId,
+            @Omitted String id,
+            @Omitted long index,
+            @Omitted boolean override,
+            @Omitted String startKey,
+            @Omitted String endKey,
+            @Omitted String role,
+            @Omitted boolean isWitness,
+            @Nullable Long count,
+            @Omitted List<Constraint> labelConstraints,
+            @Nullable List<String> locationLabels,
+            @Nullable String isolationLevel,
+            @Omitted long version,
+            @Omitted long createTimestamp,
+            @Omitted String action,
+            @Omitted boolean deleteByIdPrefix) {
         /** Returns the rule with these values for the fields that it leaves out. */
-public RuleEdit withDefaults(long replicas, List<String> labels, String isolation) {
-return new RuleEdit(groupId, id, index, override, startKey, endKey, role, isWitness, count == null ? replicas : count, labelConstraints, locationLabels == null ? labels : locationLabels, isolationLevel == null ? isolation : isolationLevel, version, createTimestamp, action, deleteByIdPrefix);
-}
+        public RuleEdit withDefaults(long replicas, List<String> labels, String isolation) {
+            return new RuleEdit(
+                    groupId,
+                    id,
+                    index,
+                    override,
+                    startKey,
+                    endKey,
+                    role,
+                    isWitness,
+                    count == null ? replicas : count,
+                    labelConstraints,
+                    locationLabels == null ? labels : locationLabels,
+                    isolationLevel == null ? isolation : isolationLevel,
+                    version,
+                    createTimestamp,
+                    action,
+                    deleteByIdPrefix);
+        }
 
-/** Returns the rule, with PD's defaults. {@code group} applies if it names none. */
+        /** Returns the rule, with PD's defaults. {@code group} applies if it names none. */
         public PlacementRule rule(String group) {
-            return new PlacementRule(groupId.isEmpty() ? group : groupId, id, index, override, startKey, endKey, role, isWitness, count == null ? 0 : count, labelConstraints, locationLabels == null ? List.of() : locationLabels, isolationLevel == null ? "" : isolationLevel, version, createTimestamp);
+            return new PlacementRule(
+                    groupId.isEmpty() ? group : groupId,
+                    id,
+                    index,
+                    override,
+                    startKey,
+                    endKey,
+                    role,
+                    isWitness,
+                    count == null ? 0 : count,
+                    labelConstraints,
+                    locationLabels == null ? List.of() : locationLabels,
+                    isolationLevel == null ? "" : isolationLevel,
+                    version,
+                    createTimestamp);
         }
     }
 
     /** A bundle in a request or in a user's file. */
-    public record BundleEdit(@Omitted String groupId, @Omitted long groupIndex, @Omitted boolean groupOverride, @Omitted List<RuleEdit> rules) {
+    public record BundleEdit(
+            @Omitted String groupId,
+            @Omitted long groupIndex,
+            @Omitted boolean groupOverride,
+            @Omitted List<RuleEdit> rules) {
         /** Returns the bundle, with PD's defaults. */
         public Bundle bundle() {
-            return new Bundle(groupId, groupIndex, groupOverride, rules.stream().map(rule -> rule.rule(groupId)).toList());
+            return new Bundle(
+                    groupId,
+                    groupIndex,
+                    groupOverride,
+                    rules.stream().map(rule -> rule.rule(groupId)).toList());
         }
     }
 
     /** Streams a response of {@link #BUNDLES}: the wanted groups, with their rules. */
-    public static void forEachBundle(InputStream body, Predicate<String> wanted, Consumer<Bundle> action) throws IOException {
-        ApiJson.streamList(body, in -> {
-            List<PlacementRule> rules = new ArrayList<>();
-            Bundle head = ApiJson.stream(Bundle.class, "rules", in, one -> {
-                PlacementRule rule = ApiJson.read(PlacementRule.class, one);
-                return !wanted.test(rule.groupId) || rules.add(rule);
-            });
-            if (wanted.test(head.groupId)) {
-                action.accept(new Bundle(head.groupId, head.groupIndex, head.groupOverride, rules));
-            }
-            return true;
-        });
+    public static void forEachBundle(
+            InputStream body, Predicate<String> wanted, Consumer<Bundle> action)
+            throws IOException {
+        ApiJson.streamList(
+                body,
+                in -> {
+                    List<PlacementRule> rules = new ArrayList<>();
+                    Bundle head =
+                            ApiJson.stream(
+                                    Bundle.class,
+                                    "rules",
+                                    in,
+                                    one -> {
+                                        PlacementRule rule = ApiJson.read(PlacementRule.class, one);
+                                        return !wanted.test(rule.groupId) || rules.add(rule);
+                                    });
+                    if (wanted.test(head.groupId)) {
+                        action.accept(
+                                new Bundle(
+                                        head.groupId, head.groupIndex, head.groupOverride, rules));
+                    }
+                    return true;
+                });
     }
 }

@@ -35,9 +35,9 @@ public final class StoreApi {
             Route.of("GET", V1 + "labels/stores").returning(Stores.class);
 
     /** On the status port of a TiFlash store. The response is one word. */
-public static final Route<Object> TIFLASH_STATUS = Route.of("GET", "/tiflash/store-status");
+    public static final Route<Object> TIFLASH_STATUS = Route.of("GET", "/tiflash/store-status");
 
-private StoreApi() {}
+    private StoreApi() {}
 
     /**
      * A list of stores.
@@ -51,11 +51,11 @@ private StoreApi() {}
             List<Store> stores,
             @Nullable List<UnregisteredStore> unregisteredStores,
             @Omitted List<RefusedStore> refusedStores) {
-/** Returns the unregistered stores that the response names. */
-public List<UnregisteredStore> unregistered() {
-return unregisteredStores == null ? List.of() : unregisteredStores;
-}
-}
+        /** Returns the unregistered stores that the response names. */
+        public List<UnregisteredStore> unregistered() {
+            return unregisteredStores == null ? List.of() : unregisteredStores;
+        }
+    }
 
     /** A store. Source: {@code BuildStoreInfo} in PD's {@code pkg/response/store.go}. */
     public record Store(StoreMeta store, StoreStatistics status) {}

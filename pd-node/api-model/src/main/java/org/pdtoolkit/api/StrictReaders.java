@@ -122,10 +122,12 @@ final class StrictReaders extends ReaderWriterModifier {
         String expected = "an integer";
         try {
             if (type == long.class || type == Long.class) {
-                if (in.hasToken(JsonToken.VALUE_NUMBER_INT) && in.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
-return in.getLongValue();
-}
-String text = in.getText(); return text.startsWith("-") ? Long.parseLong(text) : Long.parseUnsignedLong(text);
+                if (in.hasToken(JsonToken.VALUE_NUMBER_INT)
+                        && in.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
+                    return in.getLongValue();
+                }
+                String text = in.getText();
+                return text.startsWith("-") ? Long.parseLong(text) : Long.parseUnsignedLong(text);
             } else if (type == int.class || type == Integer.class) {
                 return Integer.parseInt(in.getText());
             } else if (type == double.class || type == Double.class) {

@@ -1,11 +1,10 @@
 package org.pdtoolkit.ctl.cli;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
@@ -19,7 +18,6 @@ import org.pdtoolkit.ctl.render.View;
  * do.
  */
 public final class ApiCommands {
-
 
     private ApiCommands() {}
 
@@ -61,8 +59,6 @@ public final class ApiCommands {
                 ? list.stream().map(ApiCommands::sorted).toList()
                 : tree;
     }
-
-
 
     /**
      * Sends a GET request to an endpoint that only pd-node serves (upstream's pd-server does not),

@@ -1,11 +1,10 @@
 package org.pdtoolkit.ctl.cli;
 
-import org.pdtoolkit.api.SchedulingApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -42,7 +41,11 @@ public record ExplanationView(String raw, List<SchedulingApi.Finding> findings)
         List<List<String>> rows = new ArrayList<>();
         for (SchedulingApi.Finding finding : findings) {
             String reason = (finding.blocks() ? "STUCK: " : "") + finding.reason();
-            rows.add(List.of(finding.who(), reason, finding.store() == 0 ? "" : Long.toUnsignedString(finding.store())));
+            rows.add(
+                    List.of(
+                            finding.who(),
+                            reason,
+                            finding.store() == 0 ? "" : Long.toUnsignedString(finding.store())));
         }
         return new Table(List.of("WHO", "REASON", "STORE"), rows);
     }

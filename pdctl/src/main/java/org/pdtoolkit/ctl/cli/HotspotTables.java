@@ -1,16 +1,16 @@
 package org.pdtoolkit.ctl.cli;
 
-import org.pdtoolkit.api.HotApi.HotPeer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.HotApi.HotPeer;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.tidb.TableNames;
 
@@ -29,10 +29,20 @@ public final class HotspotTables {
      * region once for each of its peers.
      */
     public static Table hotRegions(List<HotPeer> hottest, TableNames names) {
-List<List<String>> rows = new ArrayList<>();
-for (HotPeer peer : hottest) {
-rows.add(List.of(Long.toUnsignedString(peer.regionId()), peer.isLeader() ? Long.toUnsignedString(peer.storeId()) : "", peer.stores().stream().map(Long::toUnsignedString).collect(Collectors.joining(",")), JsonNumber.of(peer.flowBytes()).text(), JsonNumber.of(peer.flowKeys()).text(), JsonNumber.of(peer.flowQuery()).text(), Long.toString(peer.hotDegree())));
-}
+        List<List<String>> rows = new ArrayList<>();
+        for (HotPeer peer : hottest) {
+            rows.add(
+                    List.of(
+                            Long.toUnsignedString(peer.regionId()),
+                            peer.isLeader() ? Long.toUnsignedString(peer.storeId()) : "",
+                            peer.stores().stream()
+                                    .map(Long::toUnsignedString)
+                                    .collect(Collectors.joining(",")),
+                            JsonNumber.of(peer.flowBytes()).text(),
+                            JsonNumber.of(peer.flowKeys()).text(),
+                            JsonNumber.of(peer.flowQuery()).text(),
+                            Long.toString(peer.hotDegree())));
+        }
         if (rows.stream().allMatch(row -> names.startOfRegion(row.get(0)).isEmpty())) {
             return new Table(REGION_HEADINGS, rows);
         }
@@ -43,10 +53,6 @@ rows.add(List.of(Long.toUnsignedString(peer.regionId()), peer.isLeader() ? Long.
     private static List<String> with(List<String> row, String last) {
         return Stream.concat(row.stream(), Stream.of(last)).toList();
     }
-
-
-
-
 
     /** Builds a table from a response of the form {@code {metric: {storeId: value}}}. */
     public static Table fromMetricToStore(Object page) {
@@ -75,8 +81,6 @@ rows.add(List.of(Long.toUnsignedString(peer.regionId()), peer.isLeader() ? Long.
                 });
         return stores(stores, columns);
     }
-
-
 
     /**
      * Abbreviates a metric name so that seven columns fit on a terminal: bytes-write-rate becomes

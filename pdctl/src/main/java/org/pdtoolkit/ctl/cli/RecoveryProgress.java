@@ -1,11 +1,11 @@
 package org.pdtoolkit.ctl.cli;
 
-import org.pdtoolkit.api.AdminApi.RecoveryStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.AdminApi.RecoveryStage;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -19,7 +19,6 @@ import org.pdtoolkit.ctl.tidb.TableNames;
  * @param raw the response of {@link #PATH}
  */
 public record RecoveryProgress(String raw, TableNames names) implements TableView {
-
 
     public enum State {
         NONE,
@@ -71,15 +70,20 @@ public record RecoveryProgress(String raw, TableNames names) implements TableVie
         List<List<String>> rows = new ArrayList<>();
         for (RecoveryStage stage : stages()) {
             List<String> details = new ArrayList<>();
-            stage.actions().forEach((store, actions) -> details.add(store + ": " + Words.count(actions == null ? 0 : actions.size(), "action")));
-details.addAll(stage.details());
+            stage.actions()
+                    .forEach((store, actions) ->
+                            details.add(
+                                    store
+                                            + ": "
+                                            + Words.count(
+                                                    actions == null ? 0 : actions.size(),
+                                                    "action")));
+            details.addAll(stage.details());
             details.replaceAll(
                     one -> one.startsWith("affected table ids:") ? names.tableIds(one) : one);
-            String time =
-                    stage.time().replaceFirst(".* (\\d\\d:\\d\\d:\\d\\d).*", "$1");
+            String time = stage.time().replaceFirst(".* (\\d\\d:\\d\\d:\\d\\d).*", "$1");
             String info =
-                    stage.info()
-                            .replaceFirst("^Unsafe recovery (?:enters (.*) stage$)?", "$1");
+                    stage.info().replaceFirst("^Unsafe recovery (?:enters (.*) stage$)?", "$1");
             rows.add(List.of(time, info, details.isEmpty() ? "" : details.get(0)));
             details.stream().skip(1).forEach(detail -> rows.add(List.of("", "", detail)));
         }

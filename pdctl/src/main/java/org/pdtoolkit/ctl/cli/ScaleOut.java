@@ -2,8 +2,8 @@ package org.pdtoolkit.ctl.cli;
 
 import java.time.Duration;
 import java.util.List;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import java.util.Map;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.model.StoreBalance.Share;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.Times;
@@ -57,8 +57,9 @@ public record ScaleOut(List<Share> shares, Map<String, StoreApi.Limit> limits) {
 
     /** Returns the store limit that applies to the store's moves, or 0 if there is none. */
     public double rate(Share share) {
-        StoreApi.Limit limit = limits == null ? null : limits.get(Long.toUnsignedString(share.store()));
-return limit == null ? 0 : limit.rate(limitType(share));
+        StoreApi.Limit limit =
+                limits == null ? null : limits.get(Long.toUnsignedString(share.store()));
+        return limit == null ? 0 : limit.rate(limitType(share));
     }
 
     /** Returns {@code add-peer} for a store below its share, and otherwise {@code remove-peer}. */

@@ -15,8 +15,6 @@ import org.pdtoolkit.ctl.render.View;
 public final class WriteResults {
     private WriteResults() {}
 
-
-
     /** Sends a write with a record or a tree as its body, and prints PD's response. */
     public static void post(Invocation call, String what, Route<?> route, Object body) {
         show(call, send(call, what, route, body));
@@ -26,8 +24,6 @@ public final class WriteResults {
     public static Response send(Invocation call, String what, Route<?> route, Object body) {
         return Confirmation.send(call, new Request(what, route, Json.compact(body)));
     }
-
-
 
     public static void show(Invocation call, Response answer) {
         call.show(new Done(answer.message()));

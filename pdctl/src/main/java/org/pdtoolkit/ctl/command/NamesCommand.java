@@ -75,7 +75,7 @@ public final class NamesCommand {
             case FILES -> List.of();
             case TIMESTAMP -> List.of(Long.toString(client.now().toEpochMilli() << LOGICAL_BITS));
             case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
-case MEMBERS -> client.members().names();
+            case MEMBERS -> client.members().names();
             case LEARNERS -> MemberCommand.learnerNames(client);
             case DATABASES, TABLES ->
                     sqlNames(

@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
-import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.cluster.Cluster;

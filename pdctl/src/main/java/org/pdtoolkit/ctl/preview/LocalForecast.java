@@ -14,7 +14,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.RegionScan;

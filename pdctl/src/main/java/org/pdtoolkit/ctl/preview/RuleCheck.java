@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.schedule.query.PlacementCheck;

@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.shell;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;

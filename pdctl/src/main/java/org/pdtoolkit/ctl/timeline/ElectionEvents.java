@@ -1,10 +1,11 @@
 package org.pdtoolkit.ctl.timeline;
 
-import org.pdtoolkit.api.RaftApi.Election;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.ElectionText;
 
 /** Turns an entry of {@code member history} into an event. */
 final class ElectionEvents {

@@ -1,14 +1,15 @@
 package org.pdtoolkit.ctl.timeline;
 
-import org.pdtoolkit.api.RaftApi.Election;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Words;

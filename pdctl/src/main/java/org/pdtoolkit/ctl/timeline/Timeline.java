@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.timeline;
 
-import org.pdtoolkit.api.RaftApi.Election;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.net.URLEncoder;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -24,6 +24,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -258,7 +259,8 @@ public final class Timeline {
         if (elections == null) {
             elections = new ArrayList<>();
             try {
-                replicated("get the elections", "members/elections").forEach(json -> elections.add(0, Json.convert(Election.class, json)));
+                replicated("get the elections", "members/elections")
+                        .forEach(json -> elections.add(0, Json.convert(Election.class, json)));
             } catch (CtlException e) {
                 Cancellation.check();
                 electionsFailure = e;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.shell;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.Bodies;
 import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Settings;

@@ -93,8 +93,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {
-        return done(
-                HttpResponses.ok(new MemberApi.Version(node.get().version(), "", "", "")));
+        return done(HttpResponses.ok(new MemberApi.Version(node.get().version(), "", "", "")));
     }
 
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
 
 /**
  * The client URL of one PD member.
@@ -150,7 +151,11 @@ public record Endpoint(String base, boolean schemeGiven) {
      */
     public static List<Endpoint> of(MemberApi.Member member) {
         if (member.clientUrls().isEmpty()) {
-            throw new CtlException(ExitCode.CANNOT_CONNECT, (member.name().isEmpty() ? "member " + member.id() : member.name()) + " has not published its client URLs yet", "wait for its start with 'pdctl wait ready'");
+            throw new CtlException(
+                    ExitCode.CANNOT_CONNECT,
+                    (member.name().isEmpty() ? "member " + member.id() : member.name())
+                            + " has not published its client URLs yet",
+                    "wait for its start with 'pdctl wait ready'");
         }
         return parseList(String.join(",", member.clientUrls()));
     }

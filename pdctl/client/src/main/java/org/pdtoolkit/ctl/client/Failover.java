@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.pdtoolkit.api.EtcdApi;
 
 /**
  * Takes one request through the addresses of a cluster, and passes over a member that hangs. Such a
@@ -21,8 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Failover {
     /** How long a member may be silent before pdctl turns to another. */
     public static final Duration SILENCE_MAX = Duration.ofSeconds(2);
-
-
 
     /** A response that comes within this time costs no ping. */
     private static final Duration PING_DELAY = Duration.ofMillis(500);

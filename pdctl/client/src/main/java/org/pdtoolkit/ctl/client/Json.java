@@ -47,15 +47,15 @@ public final class Json {
     }
 
     /** Like {@link #read(Class, String)}, for a list. */
-public static <T> List<T> readList(Class<T> type, String text) {
-try {
-return ApiJson.readList(type, text);
-} catch (InvalidJsonException e) {
-throw invalid(e);
-}
-}
+    public static <T> List<T> readList(Class<T> type, String text) {
+        try {
+            return ApiJson.readList(type, text);
+        } catch (InvalidJsonException e) {
+            throw invalid(e);
+        }
+    }
 
-/** Like {@link #read(Class, String)}, for the response of a route. */
+    /** Like {@link #read(Class, String)}, for the response of a route. */
     public static <T> T read(Route<T> route, String body) {
         try {
             return route.read(body);

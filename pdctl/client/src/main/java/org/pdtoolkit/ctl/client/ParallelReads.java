@@ -2,9 +2,7 @@ package org.pdtoolkit.ctl.client;
 
 import java.io.Closeable;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -18,8 +16,6 @@ import java.util.function.Supplier;
 public final class ParallelReads implements Closeable {
 
     private final List<Read<?>> all = new ArrayList<>();
-
-
 
     /** Starts another read, such as one that streams. The result's {@code get} waits for it. */
     public <R> Supplier<R> add(PdClient client, Function<PdClient, R> task) {
@@ -47,8 +43,6 @@ public final class ParallelReads implements Closeable {
             cancel.run();
         }
     }
-
-
 
     /** Cancels the requests that are still pending. */
     @Override

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.Route;
 
 /**
@@ -159,8 +160,6 @@ public final class PdClient {
     public MemberApi.Members members() {
         return get("get the members", MemberApi.MEMBERS);
     }
-
-
 
     /** Like {@link #call(String, Route)}, but a follower responds itself. */
     public Response callLocal(String what, Route<?> route) {

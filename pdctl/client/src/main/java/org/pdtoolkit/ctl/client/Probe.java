@@ -10,6 +10,7 @@ import java.time.format.DateTimeParseException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.units.CertificateSummary;
 
 /**

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.client;
 
+import org.pdtoolkit.api.Nullable;
+
 /**
  * An HTTP response from PD.
  *
@@ -10,7 +12,7 @@ package org.pdtoolkit.ctl.client;
 public record Response(Endpoint from, int status, String body, ErrorDetails error) {
     private record ErrorBody(@Nullable String msg, @Nullable String error) {}
 
-/** Returns whether the status is 2xx. */
+    /** Returns whether the status is 2xx. */
     public boolean ok() {
         return status >= 200 && status < 300;
     }
@@ -28,8 +30,12 @@ public record Response(Endpoint from, int status, String body, ErrorDetails erro
         String text = body.strip();
         if (text.startsWith("\"") || text.startsWith("{")) {
             try {
-                ErrorBody error = text.startsWith("{") ? Json.read(ErrorBody.class, text) : new ErrorBody(Json.read(String.class, text), null);
-text = error.msg != null ? error.msg : error.error != null ? error.error : text; } catch (CtlException e) {
+                ErrorBody error =
+                        text.startsWith("{")
+                                ? Json.read(ErrorBody.class, text)
+                                : new ErrorBody(Json.read(String.class, text), null);
+                text = error.msg != null ? error.msg : error.error != null ? error.error : text;
+            } catch (CtlException e) {
                 // The body is not JSON, so use it as the message.
             }
         }

@@ -1,10 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import java.util.StringJoiner;
-import org.pdtoolkit.api.CertificateApi.Certificate;
-import org.pdtoolkit.api.CertificateApi.Certificates;
-import org.pdtoolkit.api.CertificateApi.Client;
-import org.pdtoolkit.api.CertificateApi.Port;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,13 +7,26 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.CertificateApi;
+import org.pdtoolkit.api.CertificateApi.Certificate;
+import org.pdtoolkit.api.CertificateApi.Certificates;
+import org.pdtoolkit.api.CertificateApi.Client;
+import org.pdtoolkit.api.CertificateApi.Port;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CertificateFiles;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.units.CertificateSummary;
 
 /**
@@ -31,9 +39,9 @@ import org.pdtoolkit.units.CertificateSummary;
 public record ClusterCertificates(
         List<Entry> entries, List<Problem> problems, List<Refusal> refusals, List<String> notSeen) {
     /** A longer request might be refused by a proxy. */
-private static final int QUERY_CHARS_MAX = 7_000;
+    private static final int QUERY_CHARS_MAX = 7_000;
 
-/** Who uses a certificate. If several do, the first of these describes it. */
+    /** Who uses a certificate. If several do, the first of these describes it. */
     public enum Kind {
         MEMBER,
         PDCTL,
@@ -108,7 +116,11 @@ private static final int QUERY_CHARS_MAX = 7_000;
      *
      * @param connectedTo the members to which a client has a connection
      */
-    private record Use(String role, Certificate certificate, String chain, Kind kind,
+    private record Use(
+            String role,
+            Certificate certificate,
+            String chain,
+            Kind kind,
             String user,
             Set<String> connectedTo) {
         String query() {
@@ -155,7 +167,10 @@ private static final int QUERY_CHARS_MAX = 7_000;
                                         Set.of(),
                                         false)));
         for (MemberRead<Optional<Certificates>> read :
-                MemberRead.all(connection, states, client -> readIfServed(client, CertificateApi.CERTIFICATES))) {
+                MemberRead.all(
+                        connection,
+                        states,
+                        client -> readIfServed(client, CertificateApi.CERTIFICATES))) {
             String name = read.member();
             if (read.ok() && read.value().isPresent()) {
                 add(name, read.value().get(), entries, problems, uses);
@@ -216,10 +231,7 @@ private static final int QUERY_CHARS_MAX = 7_000;
             return List.of();
         }
         for (MemberRead<Optional<Map<String, String>>> read :
-                MemberRead.all(
-                        connection,
-                        states,
-                        client -> refusals(client, queries))) {
+                MemberRead.all(connection, states, client -> refusals(client, queries))) {
             String member = read.member();
             if (queries.isEmpty() || !read.ok() || read.value().isEmpty()) {
                 notSeen.add("not checked: whether " + member + " accepts the other certificates");
@@ -295,7 +307,14 @@ private static final int QUERY_CHARS_MAX = 7_000;
             entries.add(entry(port.certificate(), Kind.MEMBER, name, false));
             for (String role :
                     port.port().equals("peer") ? List.of("peer") : List.of("client", "server")) {
-                uses.add(new Use(role, port.certificate(), port.chain(), Kind.MEMBER, name, Set.of()));
+                uses.add(
+                        new Use(
+                                role,
+                                port.certificate(),
+                                port.chain(),
+                                Kind.MEMBER,
+                                name,
+                                Set.of()));
             }
             port.restartProblems().forEach(text -> problems.add(new Problem(name, text, true)));
             port.problems().stream()
@@ -310,7 +329,9 @@ private static final int QUERY_CHARS_MAX = 7_000;
                 sightings.stream()
                         .map(Sighting::client)
                         .max(
-                                Comparator.comparing((Client one) -> Objects.requireNonNullElse(one.presented(), one.lastSeen()))
+                                Comparator.comparing((Client one) ->
+                                                Objects.requireNonNullElse(
+                                                        one.presented(), one.lastSeen()))
                                         .thenComparing(Client::refused))
                         .orElseThrow();
         Set<String> connectedTo = new TreeSet<>();
@@ -327,15 +348,21 @@ private static final int QUERY_CHARS_MAX = 7_000;
                                 one.client.refused()));
             }
         }
-        uses.add(new Use("client", last.certificate(), last.chain(), Kind.CLIENT, last.address(), connectedTo));
+        uses.add(
+                new Use(
+                        "client",
+                        last.certificate(),
+                        last.chain(),
+                        Kind.CLIENT,
+                        last.address(),
+                        connectedTo));
     }
 
     /**
      * Groups the sightings by client. A member stays the same client when its new certificate has
      * another subject or other hosts; its open connections still have the earlier one.
      */
-    private static Collection<List<Sighting>> byClient(
-            List<Sighting> sightings, List<Port> ports) {
+    private static Collection<List<Sighting>> byClient(List<Sighting> sightings, List<Port> ports) {
         Map<List<String>, List<?>> renewed = new HashMap<>();
         for (Sighting one : sightings) {
             for (Port port : ports) {
@@ -363,8 +390,7 @@ private static final int QUERY_CHARS_MAX = 7_000;
         return List.of(certificate.subject(), Set.copyOf(certificate.hosts()), client.address());
     }
 
-    private static Entry entry(
-            Certificate certificate, Kind kind, String user, boolean refused) {
+    private static Entry entry(Certificate certificate, Kind kind, String user, boolean refused) {
         return new Entry(
                 certificate.summary(),
                 kind,
@@ -373,41 +399,45 @@ private static final int QUERY_CHARS_MAX = 7_000;
                 refused);
     }
 
-/**
+    /**
      * Asks the client's member which chains it would refuse on a new connection.
      *
      * @return the reasons by {@link Use#query}, or empty if the member cannot say
      */
-private static Optional<Map<String, String>> refusals(PdClient client, List<String> uses) {
-Map<String, String> refusals = new HashMap<>();
-for (int next = 0; next < uses.size(); ) {
-int first = next;
-StringJoiner query = new StringJoiner("&");
-do {
-query.add("chain=" + uses.get(next++));
-} while (next < uses.size() && query.length() + uses.get(next).length() < QUERY_CHARS_MAX);
-List<String> reasons = readIfServed(client, CertificateApi.CHECK.query(query.toString())).map(CertificateApi.ChainRefusals::refusals).orElse(null);
-if (reasons == null) {
-return Optional.empty();
-} else if (reasons.size() != next - first) {
-throw Json.invalid(new InvalidJsonException("not every chain has a verdict"));
-}
-for (int i = first; i < next; i++) {
-refusals.put(uses.get(i), reasons.get(i - first));
-}
-}
-refusals.values().removeIf(String::isEmpty);
-return Optional.of(refusals);
-}
+    private static Optional<Map<String, String>> refusals(PdClient client, List<String> uses) {
+        Map<String, String> refusals = new HashMap<>();
+        for (int next = 0; next < uses.size(); ) {
+            int first = next;
+            StringJoiner query = new StringJoiner("&");
+            do {
+                query.add("chain=" + uses.get(next++));
+            } while (next < uses.size()
+                    && query.length() + uses.get(next).length() < QUERY_CHARS_MAX);
+            List<String> reasons =
+                    readIfServed(client, CertificateApi.CHECK.query(query.toString()))
+                            .map(CertificateApi.ChainRefusals::refusals)
+                            .orElse(null);
+            if (reasons == null) {
+                return Optional.empty();
+            } else if (reasons.size() != next - first) {
+                throw Json.invalid(new InvalidJsonException("not every chain has a verdict"));
+            }
+            for (int i = first; i < next; i++) {
+                refusals.put(uses.get(i), reasons.get(i - first));
+            }
+        }
+        refusals.values().removeIf(String::isEmpty);
+        return Optional.of(refusals);
+    }
 
-private static <T> Optional<T> readIfServed(PdClient client, Route<T> route) {
-try {
-return Optional.of(client.getLocal("get the certificates", route));
-} catch (CtlException e) {
-if (e.isMissing() || e.is(Reason.NOT_IN_BUNDLE)) {
-return Optional.empty();
-}
-throw e;
-}
-}
+    private static <T> Optional<T> readIfServed(PdClient client, Route<T> route) {
+        try {
+            return Optional.of(client.getLocal("get the certificates", route));
+        } catch (CtlException e) {
+            if (e.isMissing() || e.is(Reason.NOT_IN_BUNDLE)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
 }

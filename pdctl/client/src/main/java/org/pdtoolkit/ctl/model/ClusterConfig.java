@@ -40,8 +40,6 @@ public final class ClusterConfig {
         return settings;
     }
 
-
-
     /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */
     public static Object parse(String body) {
         return body.strip().equals("not implements") ? null : Json.parse(body);

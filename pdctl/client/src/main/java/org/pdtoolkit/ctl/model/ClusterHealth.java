@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,9 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberStates.Contact;
@@ -30,20 +33,19 @@ public record ClusterHealth(List<Member> members, List<Endpoint> endpoints, Peer
      * Assesses the members, or falls back to {@link #ofPings} if no address reports a Raft state.
      */
     public static ClusterHealth read(PdClient client) {
-        return readIfReported(client.connection())
-                .orElseGet(() -> ofPings(pings(client)));
+        return readIfReported(client.connection()).orElseGet(() -> ofPings(pings(client)));
     }
 
     /** Reads which members respond to a ping of the PD leader. */
-public static List<MemberHealth> pings(PdClient client) {
-List<MemberHealth> members = client.get("get the member health", MemberApi.HEALTH);
-if (members.isEmpty()) {
-throw Json.invalid(new InvalidJsonException("the list of members is empty"));
-}
-return members;
-}
+    public static List<MemberHealth> pings(PdClient client) {
+        List<MemberHealth> members = client.get("get the member health", MemberApi.HEALTH);
+        if (members.isEmpty()) {
+            throw Json.invalid(new InvalidJsonException("the list of members is empty"));
+        }
+        return members;
+    }
 
-/** Returns empty if no address reports a Raft state, as behind a gateway for PD's HTTP API. */
+    /** Returns empty if no address reports a Raft state, as behind a gateway for PD's HTTP API. */
     public static Optional<ClusterHealth> readIfReported(Connection connection) {
         return MemberStates.readIfReported(connection).map(states -> of(connection, states));
     }
@@ -111,7 +113,9 @@ return members;
                         states.endpoints().isEmpty()
                                 ? connection
                                 : connection.withEndpoints(states.endpoints()));
-        return Cancellation.orElse(() -> client.getLocal("get the members", MemberApi.HEALTH), List.<MemberHealth>of())
+        return Cancellation.orElse(
+                        () -> client.getLocal("get the members", MemberApi.HEALTH),
+                        List.<MemberHealth>of())
                 .stream()
                 .filter(MemberHealth::health)
                 .map(MemberHealth::id)

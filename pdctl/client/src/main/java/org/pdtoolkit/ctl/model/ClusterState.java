@@ -1,15 +1,16 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.MemberApi.MemberHealth;
-import org.pdtoolkit.api.MemberApi.Members;
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.HotApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -49,39 +50,43 @@ public record ClusterState(
     /** The hot leaders that are read of each kind; more than a screen shows. */
     private static final int HOT_MAX = 500;
 
-
-
-
-
-
-
-
-
-
     /**
      * Reads the state from PD. Before the cluster is bootstrapped, only the members are filled in.
      */
     public static ClusterState read(PdClient client) {
-try (ParallelReads reads = new ParallelReads()) {
-Supplier<List<MemberHealth>> health = reads.add(client, own -> own.get("get the member health", MemberApi.HEALTH));
-Supplier<StoreApi.Stores> list = reads.add(client, own -> own.get("get the stores", StoreApi.STORES));
-Supplier<HotApi.StoreRates> rates = reads.add(client, own -> own.get("get the store load", HotApi.STORES));
-Supplier<List<String>> operators = reads.add(client, own -> own.get("get the operators", SchedulingApi.OPERATORS));
-Supplier<Long> count = reads.add(client, own -> own.get("count the regions", RegionApi.COUNT).count());
-Supplier<List<Hot>> hotWrites = reads.add(client, own -> HotLeaders.hottest(own, "write", HOT_MAX));
-Supplier<List<Hot>> hotReads = reads.add(client, own -> HotLeaders.hottest(own, "read", HOT_MAX));
-Members members = client.members();
-List<String> ill = health.get().stream().filter(one -> !one.health()).map(MemberHealth::name).toList();
-List<Store> stores = stores(list, rates);
-if (stores.isEmpty()) {
-return new ClusterState(members, ill, stores, 0, List.of(), List.of());
-}
-List<Hot> hot = HotLeaders.merge(hotWrites.get(), hotReads.get());
-return new ClusterState(members, ill, stores, count.get(), hot, operators.get());
-}
-}
+        try (ParallelReads reads = new ParallelReads()) {
+            Supplier<List<MemberHealth>> health =
+                    reads.add(client, own -> own.get("get the member health", MemberApi.HEALTH));
+            Supplier<StoreApi.Stores> list =
+                    reads.add(client, own -> own.get("get the stores", StoreApi.STORES));
+            Supplier<HotApi.StoreRates> rates =
+                    reads.add(client, own -> own.get("get the store load", HotApi.STORES));
+            Supplier<List<String>> operators =
+                    reads.add(client, own -> own.get("get the operators", SchedulingApi.OPERATORS));
+            Supplier<Long> count =
+                    reads.add(client, own -> own.get("count the regions", RegionApi.COUNT).count());
+            Supplier<List<Hot>> hotWrites =
+                    reads.add(client, own -> HotLeaders.hottest(own, "write", HOT_MAX));
+            Supplier<List<Hot>> hotReads =
+                    reads.add(client, own -> HotLeaders.hottest(own, "read", HOT_MAX));
+            Members members = client.members();
+            List<String> ill =
+                    health.get().stream()
+                            .filter(one -> !one.health())
+                            .map(MemberHealth::name)
+                            .toList();
+            List<Store> stores = stores(list, rates);
+            if (stores.isEmpty()) {
+                return new ClusterState(members, ill, stores, 0, List.of(), List.of());
+            }
+            List<Hot> hot = HotLeaders.merge(hotWrites.get(), hotReads.get());
+            return new ClusterState(members, ill, stores, count.get(), hot, operators.get());
+        }
+    }
 
-    private static List<Store> stores(Supplier<StoreApi.Stores> listed, Supplier<HotApi.StoreRates> loads) { StoreApi.Stores list;
+    private static List<Store> stores(
+            Supplier<StoreApi.Stores> listed, Supplier<HotApi.StoreRates> loads) {
+        StoreApi.Stores list;
         try {
             list = listed.get();
         } catch (CtlException e) {

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

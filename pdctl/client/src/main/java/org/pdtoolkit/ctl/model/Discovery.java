@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,12 +8,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.EtcdApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Failover;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -151,7 +152,10 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
      */
     static boolean readsLinearizably(Connection member) {
         return Cancellation.orElse(
-                () -> new PdClient(member).callLocal("confirm the quorum", EtcdApi.LINEARIZABLE_READ).ok(),
+                () ->
+                        new PdClient(member)
+                                .callLocal("confirm the quorum", EtcdApi.LINEARIZABLE_READ)
+                                .ok(),
                 false);
     }
 
@@ -240,7 +244,8 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
             Cancellation.check();
         }
         return Cancellation.orElse(
-                        () -> new PdClient(member).getLocal("get the members", MemberApi.HEALTH), List.<MemberHealth>of())
+                        () -> new PdClient(member).getLocal("get the members", MemberApi.HEALTH),
+                        List.<MemberHealth>of())
                 .stream()
                 .map(one -> new Listed(one.id(), one.name(), List.of(), one.clientUrls(), false))
                 .toList();

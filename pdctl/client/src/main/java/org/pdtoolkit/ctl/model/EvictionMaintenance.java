@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -10,10 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.schedule.store.Maintenance;
@@ -30,12 +30,23 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
     private static final String PREFIX = "/pdctl/store-maintenance/";
     private static final String PREFIX_END = "/pdctl/store-maintenance0";
     private static final String KV = "etcdserverpb.KV/";
+
     /** The record in etcd. Times are Unix seconds. */
-private record Stored(@Unsigned long storeId, long since, String who, long startTimestampAtBegin, boolean evictedBefore) {
-Entry entry() {
-return new Entry(storeId, Instant.ofEpochSecond(since), Optional.empty(), who, startTimestampAtBegin);
-}
-}
+    private record Stored(
+            @Unsigned long storeId,
+            long since,
+            String who,
+            long startTimestampAtBegin,
+            boolean evictedBefore) {
+        Entry entry() {
+            return new Entry(
+                    storeId,
+                    Instant.ofEpochSecond(since),
+                    Optional.empty(),
+                    who,
+                    startTimestampAtBegin);
+        }
+    }
 
     @Override
     public boolean isNative() {
@@ -69,8 +80,6 @@ return new Entry(storeId, Instant.ofEpochSecond(since), Optional.empty(), who, s
         return entries;
     }
 
-
-
     @Override
     public List<String> begin(
             List<Long> stores,
@@ -81,7 +90,13 @@ return new Entry(storeId, Instant.ofEpochSecond(since), Optional.empty(), who, s
         Map<Long, StoreStatus> all = StoreStatus.readAll(client);
         Set<Long> evicted = LeaderEvictions.manual(client);
         for (long id : stores) {
-            Stored record = new Stored(id, Instant.now().getEpochSecond(), who, StoreStatus.require(all, id).startTime(), evicted.contains(id));
+            Stored record =
+                    new Stored(
+                            id,
+                            Instant.now().getEpochSecond(),
+                            who,
+                            StoreStatus.require(all, id).startTime(),
+                            evicted.contains(id));
             putIfAbsent(key(id), Json.compact(record));
             Stored stored = records().getOrDefault(id, record);
             if (!Maintenance.mayRenew(who, stored.who)) {
@@ -91,7 +106,13 @@ return new Entry(storeId, Instant.ofEpochSecond(since), Optional.empty(), who, s
                 if (stored.evictedBefore) {
                     // The earlier eviction is gone, so the one that follows is this maintenance's
                     // own.
-                    Stored corrected = new Stored(id, stored.since, stored.who, stored.startTimestampAtBegin, false);
+                    Stored corrected =
+                            new Stored(
+                                    id,
+                                    stored.since,
+                                    stored.who,
+                                    stored.startTimestampAtBegin,
+                                    false);
                     etcd().change(
                                     "record the maintenance",
                                     KV + "Put",
@@ -121,8 +142,7 @@ return new Entry(storeId, Instant.ofEpochSecond(since), Optional.empty(), who, s
             if (!records.containsKey(id) || !owners.contains(records.get(id).who)) {
                 continue;
             }
-            if (!records.get(id).evictedBefore
-                    && LeaderEvictions.manual(client).contains(id)) {
+            if (!records.get(id).evictedBefore && LeaderEvictions.manual(client).contains(id)) {
                 LeaderEvictions.remove(client, id);
             }
             etcd().change(

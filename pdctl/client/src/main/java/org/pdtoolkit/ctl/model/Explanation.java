@@ -1,22 +1,17 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.SchedulingApi.Finding;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 
 /** A response of pd-node's explain endpoints. It is empty for an original PD, which lacks them. */
 public record Explanation(List<Finding> findings) {
-
-
-
-
-
 
     /**
      * Reads an explanation. It is empty if the server does not know the endpoint or the id.
@@ -35,11 +30,12 @@ public record Explanation(List<Finding> findings) {
     }
 
     /** Returns the route that explains a {@code store} or a {@code region}. */
-public static Route<List<Finding>> route(String kind, String id) {
-return (kind.equals("store") ? SchedulingApi.EXPLAIN_STORE : SchedulingApi.EXPLAIN_REGION).at(id);
-}
+    public static Route<List<Finding>> route(String kind, String id) {
+        return (kind.equals("store") ? SchedulingApi.EXPLAIN_STORE : SchedulingApi.EXPLAIN_REGION)
+                .at(id);
+    }
 
-public List<Finding> blocking() {
+    public List<Finding> blocking() {
         return findings.stream().filter(Finding::blocks).toList();
     }
 

@@ -1,17 +1,10 @@
 package org.pdtoolkit.ctl.model;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.api.HotApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState.Hot;
 
@@ -35,8 +28,7 @@ public final class HotLeaders {
      * @param kind read or write
      */
     static List<Hot> hottest(PdClient client, String kind, int count) {
-        return read(
-                client, kind, client.connection().isOffline() ? "" : "hottest=" + count, count);
+        return read(client, kind, client.connection().isOffline() ? "" : "hottest=" + count, count);
     }
 
     /** Returns the leaders of both lists, hottest first. */
@@ -70,6 +62,4 @@ public final class HotLeaders {
                 });
         return kept;
     }
-
-
 }

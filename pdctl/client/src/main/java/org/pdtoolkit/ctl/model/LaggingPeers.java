@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.region.Peer;
 

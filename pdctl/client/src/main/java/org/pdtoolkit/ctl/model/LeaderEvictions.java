@@ -1,15 +1,18 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.SchedulingApi.SchedulerConfig;
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.SchedulerConfig;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -30,7 +33,8 @@ public final class LeaderEvictions {
     public record Eviction(String store, String scheduler, String cause) {}
 
     /** A field of a scheduler's configuration that lists stores. */
-    private record Field(String scheduler, Function<SchedulerConfig, List<Long>> stores, String cause) {}
+    private record Field(
+            String scheduler, Function<SchedulerConfig, List<Long>> stores, String cause) {}
 
     /** The scheduler to which users add stores. */
     public static final String MANUAL = "evict-leader-scheduler";
@@ -38,7 +42,10 @@ public final class LeaderEvictions {
     private static final List<Field> FIELDS =
             List.of(
                     new Field(MANUAL, SchedulerConfig::rangeStores, "added manually"),
-                    new Field("evict-slow-store-scheduler", SchedulerConfig::evictStores, "slow disk"),
+                    new Field(
+                            "evict-slow-store-scheduler",
+                            SchedulerConfig::evictStores,
+                            "slow disk"),
                     new Field(
                             "evict-slow-store-scheduler",
                             SchedulerConfig::evictedNetworkSlowStores,
@@ -47,7 +54,10 @@ public final class LeaderEvictions {
                             "evict-slow-trend-scheduler",
                             SchedulerConfig::evictByTrendStores,
                             "rising latency"),
-                    new Field("evict-stopping-store-scheduler", SchedulerConfig::evictedStores, "shutting down"));
+                    new Field(
+                            "evict-stopping-store-scheduler",
+                            SchedulerConfig::evictedStores,
+                            "shutting down"));
 
     private LeaderEvictions() {}
 
@@ -70,10 +80,17 @@ public final class LeaderEvictions {
             if (fields.isEmpty()) {
                 continue;
             }
-            SchedulerConfig config = state(client, scheduler).map(LeaderEvictions::typed).orElse(null); if (config == null) { unknown.accept(scheduler); continue; }
+            SchedulerConfig config =
+                    state(client, scheduler).map(LeaderEvictions::typed).orElse(null);
+            if (config == null) {
+                unknown.accept(scheduler);
+                continue;
+            }
             for (Field field : fields) {
-                for (long store : Objects.requireNonNullElse(field.stores.apply(config), List.<Long>of())) {
-                    evictions.add(new Eviction(Long.toUnsignedString(store), scheduler, field.cause()));
+                for (long store :
+                        Objects.requireNonNullElse(field.stores.apply(config), List.<Long>of())) {
+                    evictions.add(
+                            new Eviction(Long.toUnsignedString(store), scheduler, field.cause()));
                 }
             }
         }
@@ -90,11 +107,14 @@ public final class LeaderEvictions {
      */
     public static Set<Long> manual(PdClient client) {
         if (client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains(MANUAL)) {
-String body = client.call("get the leader evictions", SchedulingApi.CONFIG.at(MANUAL)).body();
-List<Long> stores = Json.read(SchedulerConfig.class, body).rangeStores();
-return stores == null ? Set.of() : Set.copyOf(stores);
-}
-        for (ConfigApi.StoredScheduler stored : client.get("get the settings", ConfigApi.SCHEDULE).schedulersV2()) { if (stored.type().equals("evict-leader") && !stored.disable()) {
+            String body =
+                    client.call("get the leader evictions", SchedulingApi.CONFIG.at(MANUAL)).body();
+            List<Long> stores = Json.read(SchedulerConfig.class, body).rangeStores();
+            return stores == null ? Set.of() : Set.copyOf(stores);
+        }
+        for (ConfigApi.StoredScheduler stored :
+                client.get("get the settings", ConfigApi.SCHEDULE).schedulersV2()) {
+            if (stored.type().equals("evict-leader") && !stored.disable()) {
                 throw new CtlException(
                                 ExitCode.REFUSED,
                                 "the new PD leader has not started " + MANUAL + " yet",
@@ -109,24 +129,31 @@ return stores == null ? Set.of() : Set.copyOf(stores);
     /** Adds a store to {@link #MANUAL}. */
     static void add(PdClient client, long store) {
         String id = Long.toUnsignedString(store);
-        client.call("evict the leaders of store " + id, SchedulingApi.ADD_SCHEDULER, new TreeMap<>(Map.of("name", MANUAL, "store_id", JsonNumber.unsigned(store))));
+        client.call(
+                "evict the leaders of store " + id,
+                SchedulingApi.ADD_SCHEDULER,
+                new TreeMap<>(Map.of("name", MANUAL, "store_id", JsonNumber.unsigned(store))));
     }
 
     /** Removes a store from {@link #MANUAL}. */
     static void remove(PdClient client, long store) {
         String id = Long.toUnsignedString(store);
-        client.call("end the eviction of store " + id, SchedulingApi.REMOVE_SCHEDULER.at(MANUAL + "-" + id));
+        client.call(
+                "end the eviction of store " + id,
+                SchedulingApi.REMOVE_SCHEDULER.at(MANUAL + "-" + id));
     }
 
     /**
      * Returns a running scheduler's settings with its evicted stores; empty if those are unknown.
      */
-    public static Optional<Object> state(PdClient client, String scheduler) { Object shown = config(client, scheduler);
+    public static Optional<Object> state(PdClient client, String scheduler) {
+        Object shown = config(client, scheduler);
         boolean listsStores =
                 FIELDS.stream()
                         .filter(field -> field.scheduler().equals(scheduler))
                         .limit(1)
-                        .allMatch(field -> shown != null && field.stores.apply(typed(shown)) != null);
+                        .allMatch(
+                                field -> shown != null && field.stores.apply(typed(shown)) != null);
         if (shown != null && listsStores) {
             return Optional.of(shown);
         }
@@ -135,18 +162,23 @@ return stores == null ? Set.of() : Set.copyOf(stores);
                         () ->
                                 ServerProgram.of(client) == ServerProgram.PD_NODE
                                         ? shown
-                                        : ClusterConfig.storedScheduler(client, client.members().clusterId(), scheduler),
+                                        : ClusterConfig.storedScheduler(
+                                                client, client.members().clusterId(), scheduler),
                         null));
     }
 
     /** Returns what pdctl interprets of a scheduler's settings. */
-public static SchedulerConfig typed(Object config) {
-return Json.convert(SchedulerConfig.class, config);
-}
+    public static SchedulerConfig typed(Object config) {
+        return Json.convert(SchedulerConfig.class, config);
+    }
 
-private static Object config(PdClient client, String scheduler) {
+    private static Object config(PdClient client, String scheduler) {
         try {
-            return ClusterConfig.parse(client.call("get the settings of " + scheduler, SchedulingApi.CONFIG.at(scheduler)).body());
+            return ClusterConfig.parse(
+                    client.call(
+                                    "get the settings of " + scheduler,
+                                    SchedulingApi.CONFIG.at(scheduler))
+                            .body());
         } catch (CtlException e) {
             // The scheduler was just removed, or an older PD has no such endpoint for it.
             if (e.exit() == ExitCode.NOT_FOUND

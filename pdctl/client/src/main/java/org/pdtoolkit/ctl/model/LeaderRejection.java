@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /** The label property {@code reject-leader}, which needs a scheduler that is off by default. */
@@ -20,7 +21,6 @@ public final class LeaderRejection {
     }
 
     public static boolean hasScheduler(PdClient client) {
-        return client.get("get the schedulers", SchedulingApi.SCHEDULERS)
-                .contains(SCHEDULER);
+        return client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains(SCHEDULER);
     }
 }

@@ -1,11 +1,13 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Response;
@@ -68,7 +70,9 @@ public final class LeaderRpc {
      */
     public static Endpoint leader(Members members, String what) {
         return members.members().stream()
-                .filter(member -> members.pdLeader() != null && member.name().equals(members.pdLeader().name()))
+                .filter(member ->
+                        members.pdLeader() != null
+                                && member.name().equals(members.pdLeader().name()))
                 .flatMap(member -> member.clientUrls().stream())
                 .findFirst()
                 .map(url -> Endpoint.parseList(url).get(0))

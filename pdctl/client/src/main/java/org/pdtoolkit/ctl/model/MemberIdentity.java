@@ -1,15 +1,14 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.RaftApi.RefusedPeer;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.RefusedPeer;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -69,8 +68,6 @@ public record MemberIdentity(
                 "wait for the load, which takes minutes with millions of regions;"
                         + " a restart begins it again";
 
-
-
         /** Returns the words that follow the member's name. */
         public String text() {
             return "is loading its regions ("
@@ -90,20 +87,30 @@ public record MemberIdentity(
     public record History(String id, String predecessor, String origin, Instant started) {
         public static final History UNKNOWN = new History("", "", "", null);
 
-    /** Converts the lineage of a data directory, which may have none. */
-public static History of(Inspection.History stored) {
-if (stored == null) {
-return UNKNOWN;
-}
-String id = known(stored.id());
-return new History(id, known(stored.predecessor()), stored.origin(), id.isEmpty() || stored.started().isEmpty() ? null : OffsetDateTime.parse(stored.started()).toInstant());
-}
+        /** Converts the lineage of a data directory, which may have none. */
+        public static History of(Inspection.History stored) {
+            if (stored == null) {
+                return UNKNOWN;
+            }
+            String id = known(stored.id());
+            return new History(
+                    id,
+                    known(stored.predecessor()),
+                    stored.origin(),
+                    id.isEmpty() || stored.started().isEmpty()
+                            ? null
+                            : OffsetDateTime.parse(stored.started()).toInstant());
+        }
 
-/** Converts the lineage of a running member. */
-public static History of(RaftApi.Lineage lineage) {
-String id = known(lineage.id());
-return new History(id, known(lineage.predecessor()), lineage.origin(), id.isEmpty() ? null : lineage.started());
-}
+        /** Converts the lineage of a running member. */
+        public static History of(RaftApi.Lineage lineage) {
+            String id = known(lineage.id());
+            return new History(
+                    id,
+                    known(lineage.predecessor()),
+                    lineage.origin(),
+                    id.isEmpty() ? null : lineage.started());
+        }
 
         /** Returns whether a restore or force-new-cluster has begun the history. */
         public boolean isRecovery() {
@@ -116,29 +123,40 @@ return new History(id, known(lineage.predecessor()), lineage.origin(), id.isEmpt
         }
     }
 
-
-
     /** Returns the PD cluster id of the member at the client's address. */
     public static String clusterIdOf(PdClient client) {
-return client.getIfServed("get the cluster id", RaftApi.IDENTITY).map(identity -> known(identity.clusterId())).orElseGet(() -> client.members().clusterId());
-}
+        return client.getIfServed("get the cluster id", RaftApi.IDENTITY)
+                .map(identity -> known(identity.clusterId()))
+                .orElseGet(() -> client.members().clusterId());
+    }
 
     /** Reads the member at the client's address. Needs no leader, and fails on pd-server. */
-public static MemberIdentity readLocal(PdClient client) {
-RaftApi.Identity self = client.getLocal("get the identity", RaftApi.IDENTITY);
-return new MemberIdentity(self.name(), known(self.memberId()), known(self.raftClusterId()), known(self.clusterId()), History.of(self.history()), self.peerUrls(), self.refusedPeers(), self.state(), self.storageDamage(), Optional.ofNullable(self.loading()).map(load -> new RegionLoad(load.regions(), load.servesTimestamps())), self.newVoters().stream().collect(Collectors.toMap(RaftApi.NewVoter::memberId, RaftApi.NewVoter::knownInMs, Math::max)));
-}
-
-
-
-
+    public static MemberIdentity readLocal(PdClient client) {
+        RaftApi.Identity self = client.getLocal("get the identity", RaftApi.IDENTITY);
+        return new MemberIdentity(
+                self.name(),
+                known(self.memberId()),
+                known(self.raftClusterId()),
+                known(self.clusterId()),
+                History.of(self.history()),
+                self.peerUrls(),
+                self.refusedPeers(),
+                self.state(),
+                self.storageDamage(),
+                Optional.ofNullable(self.loading())
+                        .map(load -> new RegionLoad(load.regions(), load.servesTimestamps())),
+                self.newVoters().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        RaftApi.NewVoter::memberId,
+                                        RaftApi.NewVoter::knownInMs,
+                                        Math::max)));
+    }
 
     /** Returns an id, with an empty string for 0. */
-public static String known(String id) {
-return id.equals("0") ? "" : id;
-}
-
-
+    public static String known(String id) {
+        return id.equals("0") ? "" : id;
+    }
 
     /** Returns whether the configured peer URLs are known to differ from the stored ones. */
     public boolean hasMovedFrom(List<String> storedPeerUrls) {

@@ -1,13 +1,12 @@
 package org.pdtoolkit.ctl.model;
 
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
@@ -38,6 +37,13 @@ public final class MemberLocations {
     }
 
     private static Map<String, String> labels(Connection connection, Member member) {
-        PdClient client = member.reachable() ? new PdClient(connection.withEndpoints(member.endpoints())) : null;
-return client == null ? Map.of() : Cancellation.orElse(() -> client.getLocal("get the labels", ConfigApi.ALL).labels(), Map.of()); }
+        PdClient client =
+                member.reachable()
+                        ? new PdClient(connection.withEndpoints(member.endpoints()))
+                        : null;
+        return client == null
+                ? Map.of()
+                : Cancellation.orElse(
+                        () -> client.getLocal("get the labels", ConfigApi.ALL).labels(), Map.of());
+    }
 }

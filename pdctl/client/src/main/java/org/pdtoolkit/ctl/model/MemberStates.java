@@ -1,17 +1,21 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.RaftApi.RaftState;
-import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.RaftState;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
@@ -126,7 +130,7 @@ public record MemberStates(
      * @param lag the number of committed log entries that the member lacks; {@code null} if unknown
      * @param raft {@code null} except after {@link #withRaftStates}, on pd-node
      */
-public record Member(
+    public record Member(
             String id,
             String name,
             List<String> peerUrls,
@@ -137,7 +141,9 @@ public record Member(
             Probe probe,
             CtlException failure,
             MemberIdentity identity,
-            Contact contact, Long lag, RaftState raft) {
+            Contact contact,
+            Long lag,
+            RaftState raft) {
         /** Creates a member of which no more is known than its status. */
         public Member(
                 String id, String name, List<String> clientUrls, String address, Status status) {
@@ -152,7 +158,9 @@ public record Member(
                     null,
                     null,
                     MemberIdentity.UNKNOWN,
-                    status.contact(), null, null);
+                    status.contact(),
+                    null,
+                    null);
         }
 
         Member with(Contact known, Long behind) {
@@ -167,33 +175,56 @@ public record Member(
                     probe,
                     failure,
                     identity,
-                    known, behind, raft); }
+                    known,
+                    behind,
+                    raft);
+        }
 
-private Member withRaft(Connection connection) {
-PdClient client = reachable() ? new PdClient(connection.withEndpoints(endpoints())) : null;
-RaftState state = client == null ? null : Cancellation.orElse(() -> client.getLocal("get the Raft state", RaftApi.STATE), null);
-return new Member(id, name, peerUrls, clientUrls, learner, address, status, probe, failure, identity, contact, lag, state);
-}
+        /** Returns the member with its whole Raft state, if it reports one. */
+        public Member withRaft(Connection connection) {
+            PdClient client =
+                    reachable() ? new PdClient(connection.withEndpoints(endpoints())) : null;
+            RaftState state =
+                    client == null
+                            ? null
+                            : Cancellation.orElse(
+                                    () -> client.getLocal("get the Raft state", RaftApi.STATE),
+                                    null);
+            return new Member(
+                    id,
+                    name,
+                    peerUrls,
+                    clientUrls,
+                    learner,
+                    address,
+                    status,
+                    probe,
+                    failure,
+                    identity,
+                    contact,
+                    lag,
+                    state);
+        }
 
-/** Returns whether the member has reported its role, term and indexes. */
-public boolean hasState() {
-return raft != null || reachable() && role() != Role.UNKNOWN;
-}
+        /** Returns whether the member has reported its role, term and indexes. */
+        public boolean hasState() {
+            return raft != null || reachable() && role() != Role.UNKNOWN;
+        }
 
-/** Returns the role as a word. Only {@link #raft} tells a candidate from a follower. */
-public String roleName() {
-return raft == null ? role().name().toLowerCase(Locale.ROOT) : raft.role();
-}
+        /** Returns the role as a word. Only {@link #raft} tells a candidate from a follower. */
+        public String roleName() {
+            return raft == null ? role().name().toLowerCase(Locale.ROOT) : raft.role();
+        }
 
-/** Returns the Raft term, or 0 if it is unknown. */
-public long term() {
-return raft == null ? status.term() : raft.term();
-}
+        /** Returns the Raft term, or 0 if it is unknown. */
+        public long term() {
+            return raft == null ? status.term() : raft.term();
+        }
 
-/** Returns why the member has no {@linkplain #hasState state}, or an empty string. */
-public String whyUnread() {
-return hasState() || failure == null ? "" : failure.getMessage();
-}
+        /** Returns why the member has no {@linkplain #hasState state}, or an empty string. */
+        public String whyUnread() {
+            return hasState() || failure == null ? "" : failure.getMessage();
+        }
 
         public boolean healthy() {
             return contact == Contact.IN_CONTACT || contact == Contact.PINGED;
@@ -315,16 +346,24 @@ return hasState() || failure == null ? "" : failure.getMessage();
     }
 
     /** Also reads each member's whole Raft state, and returns the members sorted by label. */
-public List<Member> withRaftStates(Connection connection) {
-return ParallelReads.map(members, member -> member.withRaft(connection)).stream().sorted(Comparator.comparing(Member::label)).toList();
-}
+    public List<Member> withRaftStates(Connection connection) {
+        return ParallelReads.map(members, member -> member.withRaft(connection)).stream()
+                .sorted(Comparator.comparing(Member::label))
+                .toList();
+    }
 
-/** Returns the label of the Raft leader that a member names, or an empty string. */
-public String leaderOf(Member member) {
-return member.raft != null ? member.raft.raftLeader() : members.stream().filter(other -> other.id.equals(member.status.leaderId())).map(Member::label).findFirst().orElse("");
-}
+    /** Returns the label of the Raft leader that a member names, or an empty string. */
+    public String leaderOf(Member member) {
+        return member.raft != null
+                ? member.raft.raftLeader()
+                : members.stream()
+                        .filter(other -> other.id.equals(member.status.leaderId()))
+                        .map(Member::label)
+                        .findFirst()
+                        .orElse("");
+    }
 
-/** Returns the only copy that runs under the member's name, in whichever history. */
+    /** Returns the only copy that runs under the member's name, in whichever history. */
     public Optional<OnlyCopy> onlyCopyOf(Member member) {
         return onlyCopies.stream().filter(copy -> copy.name().equals(member.name())).findFirst();
     }
@@ -370,7 +409,9 @@ return member.raft != null ? member.raft.raftLeader() : members.stream().filter(
                 report == null ? null : report.probe(),
                 atStoredUrl ? report.failure() : failureOf(listed, found),
                 report == null ? MemberIdentity.UNKNOWN : report.identity(),
-                status.contact(), null, null);
+                status.contact(),
+                null,
+                null);
     }
 
     private static CtlException failureOf(Listed member, Discovery found) {

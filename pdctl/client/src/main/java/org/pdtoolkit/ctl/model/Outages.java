@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.schedule.rule.Rule;
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,10 +8,15 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.OutageApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
@@ -29,6 +31,7 @@ import org.pdtoolkit.schedule.outage.RegionSink;
 import org.pdtoolkit.schedule.outage.StoreHealth;
 import org.pdtoolkit.schedule.outage.ToleranceCheck;
 import org.pdtoolkit.schedule.region.RegionRun;
+import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreKind;
 
@@ -265,17 +268,23 @@ public final class Outages {
 
     /** Like {@link #tolerance}, but returns null instead of downloading the regions. */
     public FaultTolerance serverTolerance() {
-        return client.getIfServed("get the fault tolerance", OutageApi.TOLERANCE).map(OutageApi.Tolerance::tolerance).orElse(null);
+        return client.getIfServed("get the fault tolerance", OutageApi.TOLERANCE)
+                .map(OutageApi.Tolerance::tolerance)
+                .orElse(null);
     }
 
     private OutageVerdict evaluate(Collection<Long> stores, Set<Long> notCounting) {
         if (firstStores == null && !client.connection().isOffline()) {
-            String query = "heard_within_ms="
+            String query =
+                    "heard_within_ms="
                             + elapsedMillis()
                             + parameters("store_id", stores)
                             + parameters("may_stop", notCounting)
                             + parameters("may_stop", mayStop == null ? List.of() : mayStop);
-            Optional<OutageApi.Verdict> computed = client.getIfServed("check the stores", OutageApi.OK_TO_STOP.query(query)); if (computed.isPresent()) { return computed.get().verdict();
+            Optional<OutageApi.Verdict> computed =
+                    client.getIfServed("check the stores", OutageApi.OK_TO_STOP.query(query));
+            if (computed.isPresent()) {
+                return computed.get().verdict();
             }
         }
         OutageCheck check = new OutageCheck(facts(notCounting), stores, 0);
@@ -289,22 +298,25 @@ public final class Outages {
                 .collect(Collectors.joining());
     }
 
-
-
-
-
     private ClusterFacts facts(Set<Long> notCounting) {
-        return OperatorSteps.facts(health(leaving(notCounting)), client.get("get the operators", SchedulingApi.OPERATORS))
+        return OperatorSteps.facts(
+                        health(leaving(notCounting)),
+                        client.get("get the operators", SchedulingApi.OPERATORS))
                 .with(ReplicationStatus.read(client).mode(), () -> rules());
     }
 
     /** Returns all rules. While placement rules are off, one rule stands for max-replicas. */
-private List<Rule> rules() {
-ConfigApi.Replication settings = client.get("get the replication settings", ConfigApi.REPLICATION);
-return settings.enablePlacementRules() ? client.get("get the placement rules", RuleApi.RULES).stream().map(rule -> rule.input().stored()).toList() : List.of(Rule.of("pd", "default", Rule.Role.VOTER, (int) settings.maxReplicas()));
-}
+    private List<Rule> rules() {
+        ConfigApi.Replication settings =
+                client.get("get the replication settings", ConfigApi.REPLICATION);
+        return settings.enablePlacementRules()
+                ? client.get("get the placement rules", RuleApi.RULES).stream()
+                        .map(rule -> rule.input().stored())
+                        .toList()
+                : List.of(Rule.of("pd", "default", Rule.Role.VOTER, (int) settings.maxReplicas()));
+    }
 
-/** Returns the stores that are shutting down or that are about to be restarted. */
+    /** Returns the stores that are shutting down or that are about to be restarted. */
     private Set<Long> leaving(Set<Long> notCounting) {
         List<String> schedulers = new ArrayList<>(List.of("evict-stopping-store-scheduler"));
         List<Long> stores = new ArrayList<>(mayStop == null ? List.of() : mayStop);

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.RaftApi.Peers;
-import org.pdtoolkit.api.RaftApi;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +8,15 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 
 /**
  * The connections between members, as each member reports its own.
@@ -47,18 +50,18 @@ public record PeerLinks(Map<String, Set<String>> connected) {
     }
 
     /** Reads the connections of the client's member, or returns empty if it lacks the endpoint. */
-public static Optional<Peers> of(PdClient client) {
-try {
-return Optional.of(client.getLocal("get the peer connections", RaftApi.PEERS));
-} catch (CtlException e) {
-if (e.is(Reason.MISSING_ROUTE) || e.exit() == ExitCode.NOT_FOUND) {
-return Optional.empty();
-}
-throw e;
-}
-}
+    public static Optional<Peers> of(PdClient client) {
+        try {
+            return Optional.of(client.getLocal("get the peer connections", RaftApi.PEERS));
+        } catch (CtlException e) {
+            if (e.is(Reason.MISSING_ROUTE) || e.exit() == ExitCode.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
 
-/** Returns null if the member does not report its connections. */
+    /** Returns null if the member does not report its connections. */
     private static Set<String> peersOf(PdClient client) {
         Optional<Peers> view = of(client);
         if (view.isPresent()) {
@@ -88,5 +91,16 @@ throw e;
 
     private boolean lacks(String member, String peer) {
         return connected.containsKey(member) && !connected.get(member).contains(peer);
+    }
+
+    /** Returns the state of a joining learner, with the next step if it may be left over. */
+    public static String describeJoin(RaftApi.PeerLink joiner) {
+        return joiner.connected()
+                ? joiner.label() + " is still joining"
+                : (joiner.name().isEmpty() ? "the learner" : joiner.name())
+                        + " is still joining, but does not respond at "
+                        + String.join(",", joiner.peerUrls())
+                        + "; if its join has failed, start it again or remove it: pdctl member delete id "
+                        + joiner.memberId();
     }
 }

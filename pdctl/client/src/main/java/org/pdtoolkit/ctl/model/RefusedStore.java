@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.units.GoDuration;
 
@@ -10,9 +10,7 @@ import org.pdtoolkit.units.GoDuration;
 public record RefusedStore(RefusedStores.Refusal refusal, long ageMillis) {
     /** Evaluates a response of the store list. */
     public static List<RefusedStore> list(StoreApi.Stores storeList) {
-        return storeList.refusedStores().stream()
-                .map(RefusedStore::of)
-                .toList();
+        return storeList.refusedStores().stream().map(RefusedStore::of).toList();
     }
 
     private static RefusedStore of(StoreApi.RefusedStore json) {
@@ -23,11 +21,7 @@ public record RefusedStore(RefusedStores.Refusal refusal, long ageMillis) {
                         .orElse(RefusedStores.Cause.INVALID);
         return new RefusedStore(
                 new RefusedStores.Refusal(
-                        json.id(),
-                        json.address(),
-                        cause,
-                        json.reason(),
-                        json.nextStep()),
+                        json.id(), json.address(), cause, json.reason(), json.nextStep()),
                 json.ageMs());
     }
 

@@ -1,15 +1,18 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.RegionApi.Regions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RegionApi.Regions;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -48,7 +51,14 @@ public final class RegionLists {
 
     /** Returns the number of all regions, or -1 if it is unknown. */
     public long count() {
-        return Cancellation.orElse(() -> (local ? client.getLocal("get the regions", RegionApi.COUNT) : client.get("get the regions", RegionApi.COUNT)).count(), -1L); }
+        return Cancellation.orElse(
+                () ->
+                        (local
+                                        ? client.getLocal("get the regions", RegionApi.COUNT)
+                                        : client.get("get the regions", RegionApi.COUNT))
+                                .count(),
+                -1L);
+    }
 
     /**
      * Passes the wanted regions of a list to {@code action}; after a retry, some of them again.
@@ -57,7 +67,8 @@ public final class RegionLists {
      */
     public long read(Route<?> route, Predicate<Region> wanted, Consumer<Listed> action) {
         long[] missing = {0};
-        body(route,
+        body(
+                route,
                 body -> {
                     missing[0] = 0;
                     long count =
@@ -106,19 +117,29 @@ public final class RegionLists {
     }
 
     /** Parses a list, and returns the numbers beside it as {@link RegionScan#parse} does. */
-    public static Regions select(InputStream body, Predicate<Region> wanted, Consumer<Listed> action) throws IOException {
-Window window = new Window(body);
-return RegionApi.stream(window, in -> {
-window.keepFrom(in.currentTokenLocation().getByteOffset());
-Region region = ApiJson.read(RegionApi.RegionInfo.class, in).region();
-if (wanted.test(region)) {
-String json = window.textUntil(in.currentTokenLocation().getByteOffset() + 1);
-// Older releases of PD indent their lists.
-action.accept(new Listed(region, json.indexOf('\n') < 0 ? json : Json.compact(Json.parse(json))));
-}
-return true;
-});
-}
+    public static Regions select(
+            InputStream body, Predicate<Region> wanted, Consumer<Listed> action)
+            throws IOException {
+        Window window = new Window(body);
+        return RegionApi.stream(
+                window,
+                in -> {
+                    window.keepFrom(in.currentTokenLocation().getByteOffset());
+                    Region region = ApiJson.read(RegionApi.RegionInfo.class, in).region();
+                    if (wanted.test(region)) {
+                        String json =
+                                window.textUntil(in.currentTokenLocation().getByteOffset() + 1);
+                        // Older releases of PD indent their lists.
+                        action.accept(
+                                new Listed(
+                                        region,
+                                        json.indexOf('\n') < 0
+                                                ? json
+                                                : Json.compact(Json.parse(json))));
+                    }
+                    return true;
+                });
+    }
 
     /** Returns a list with only the wanted regions. */
     public static String filtered(String list, Predicate<Region> wanted) {
@@ -128,7 +149,9 @@ return true;
                     new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)),
                     wanted,
                     listed -> kept.add(listed.json()));
-        } catch (IOException | InvalidJsonException e) { throw Json.invalid(e); }
+        } catch (IOException | InvalidJsonException e) {
+            throw Json.invalid(e);
+        }
         return json(kept);
     }
 

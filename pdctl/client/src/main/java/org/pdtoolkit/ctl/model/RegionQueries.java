@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.query.CountFilter;
 import org.pdtoolkit.schedule.query.RegionFilter;
@@ -66,7 +66,8 @@ public final class RegionQueries {
      * @param limit at most {@link RegionScan#PAGE_REGIONS}
      */
     public Optional<Page> read(KeySpan span, RegionMeasure order, int limit) {
-        String query = "limit="
+        String query =
+                "limit="
                         + limit
                         + (order == null ? "" : "&sort=" + order.word())
                         + "&start_key="
@@ -76,15 +77,17 @@ public final class RegionQueries {
                         + filters;
         Page[] page = new Page[1];
         try {
-            lists.body(RegionApi.QUERY.query(query),
+            lists.body(
+                    RegionApi.QUERY.query(query),
                     body -> {
                         List<RegionLists.Listed> regions = new ArrayList<>();
                         RegionApi.Regions counts =
                                 RegionLists.select(body, any -> true, regions::add);
                         if (counts.matched() == null || counts.unreported() == null) {
-throw InvalidJsonException.missing(counts.matched() == null ? "matched" : "unreported");
-}
-page[0] = new Page(regions, counts.matched(), counts.unreported());
+                            throw InvalidJsonException.missing(
+                                    counts.matched() == null ? "matched" : "unreported");
+                        }
+                        page[0] = new Page(regions, counts.matched(), counts.unreported());
                     });
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
@@ -94,6 +97,4 @@ page[0] = new Page(regions, counts.matched(), counts.unreported());
         }
         return Optional.of(page[0]);
     }
-
-
 }

@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.outage.RegionHealth;
 import org.pdtoolkit.schedule.region.Peer;
@@ -67,7 +68,9 @@ public record RegionQuorum(
             Tally[] one = new Tally[1];
             client.read(
                     "get the regions of store " + id,
-                    RegionApi.OF_STORE.at(id).query("distinct" + (others.length() > QUERY_CHARS_MAX ? "" : others)),
+                    RegionApi.OF_STORE
+                            .at(id)
+                            .query("distinct" + (others.length() > QUERY_CHARS_MAX ? "" : others)),
                     body -> one[0] = scan(body, stores, scanned));
             all.add(one[0]);
             scanned.add(store);

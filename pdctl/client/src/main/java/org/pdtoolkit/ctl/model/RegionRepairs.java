@@ -2,8 +2,8 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -46,24 +46,35 @@ public record RegionRepairs(
     public static RegionRepairs read(PdClient client, String examine) {
         RegionApi.Repairs json;
         try {
-            json =
-                    client.get("check the repairs", RegionApi.REPAIRS.query("examine=" + examine));
+            json = client.get("check the repairs", RegionApi.REPAIRS.query("examine=" + examine));
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
                 throw e;
             }
             String first =
-                    client.call("get the regions", RegionApi.SCAN.query("key=&limit=256"))
-                            .body();
+                    client.call("get the regions", RegionApi.SCAN.query("key=&limit=256")).body();
             long unreported =
                     RegionScan.list(first).stream()
                             .filter(one -> !RegionScan.isReported(one))
                             .count();
             return new RegionRepairs(true, unreported, false, false, Map.of());
         }
-        Map<State, List<Long>> regions = new EnumMap<>(Map.of(State.BLOCKED, json.blocked(), State.WAITING, json.waiting(), State.QUEUED, json.queued(), State.RUNNING, json.running(), State.DEFERRED, json.deferred()));
-regions.values().removeIf(List::isEmpty);
-return new RegionRepairs(false, json.unreported(), json.holes(), json.complete(), regions); }
+        Map<State, List<Long>> regions =
+                new EnumMap<>(
+                        Map.of(
+                                State.BLOCKED,
+                                json.blocked(),
+                                State.WAITING,
+                                json.waiting(),
+                                State.QUEUED,
+                                json.queued(),
+                                State.RUNNING,
+                                json.running(),
+                                State.DEFERRED,
+                                json.deferred()));
+        regions.values().removeIf(List::isEmpty);
+        return new RegionRepairs(false, json.unreported(), json.holes(), json.complete(), regions);
+    }
 
     public List<Long> in(State state) {
         return regions.getOrDefault(state, List.of());

@@ -1,14 +1,10 @@
 package org.pdtoolkit.ctl.model;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -30,17 +26,21 @@ public final class RegionRuns {
     public static List<RegionRun> read(
             PdClient client, KeySpan span, int prefixBytes, Consumer<String> progress) {
         List<RegionRun> runs = new ArrayList<>();
-        String query = "prefix_bytes="
+        String query =
+                "prefix_bytes="
                         + prefixBytes
                         + "&start_key="
                         + RegionScan.escaped(span.start())
                         + "&end_key="
                         + RegionScan.escaped(span.end());
         try {
-            client.read("get the region statistics", RegionApi.RANGE_STATS.query(query), body -> {
-runs.clear();
-RegionApi.forEachRun(body, runs::add);
-});
+            client.read(
+                    "get the region statistics",
+                    RegionApi.RANGE_STATS.query(query),
+                    body -> {
+                        runs.clear();
+                        RegionApi.forEachRun(body, runs::add);
+                    });
             return runs;
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
@@ -80,10 +80,6 @@ RegionApi.forEachRun(body, runs::add);
         }
         return next == spans.size();
     }
-
-
-
-
 
     /** Returns a field that has a key in hex. */
     public static Bytes key(Object json, String name) {

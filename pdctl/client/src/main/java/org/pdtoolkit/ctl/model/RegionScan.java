@@ -1,44 +1,33 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.RegionApi.Regions;
-import org.pdtoolkit.api.RegionApi.RegionInfo;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RegionApi.RegionInfo;
+import org.pdtoolkit.api.RegionApi.Regions;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionFlow;
 
 /** Reads regions from PD's JSON as the scheduler's {@link Region}s, in bounded memory. */
 public final class RegionScan {
     /** The largest page that PD returns. */
     public static final int PAGE_REGIONS = 10_240;
-
-
-
 
     private RegionScan() {}
 
@@ -69,9 +58,14 @@ public final class RegionScan {
     }
 
     /** Returns the route for the first page of the regions that overlap a span. */
-public static Route<Regions> page(KeySpan span) {
-return RegionApi.SCAN.query("key=" + escaped(span.start()) + (span.end().isEmpty() ? "" : "&end_key=" + escaped(span.end())) + "&limit=" + PAGE_REGIONS);
-}
+    public static Route<Regions> page(KeySpan span) {
+        return RegionApi.SCAN.query(
+                "key="
+                        + escaped(span.start())
+                        + (span.end().isEmpty() ? "" : "&end_key=" + escaped(span.end()))
+                        + "&limit="
+                        + PAGE_REGIONS);
+    }
 
     static String escaped(Bytes key) {
         return HexFormat.of().withPrefix("%").formatHex(key.toArray());
@@ -98,8 +92,7 @@ return RegionApi.SCAN.query("key=" + escaped(span.start()) + (span.end().isEmpty
 
     /** Reads one region, or returns {@code null} if PD does not know it. */
     public static Region byId(PdClient client, String id) {
-        List<Region> found =
-                list(client.call("get the region", RegionApi.BY_ID.at(id)).body());
+        List<Region> found = list(client.call("get the region", RegionApi.BY_ID.at(id)).body());
         return found.isEmpty() || found.get(0).id() == 0 ? null : found.get(0);
     }
 
@@ -119,7 +112,9 @@ return RegionApi.SCAN.query("key=" + escaped(span.start()) + (span.end().isEmpty
             parse(
                     new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)),
                     (region, count) -> regions.add(region));
-        } catch (IOException | InvalidJsonException e) { throw Json.invalid(e); }
+        } catch (IOException | InvalidJsonException e) {
+            throw Json.invalid(e);
+        }
         return regions;
     }
 
@@ -135,39 +130,14 @@ return RegionApi.SCAN.query("key=" + escaped(span.start()) + (span.end().isEmpty
      *     unless pd-node has grouped them by placement
      * @return the counts beside the list
      */
-    public static Regions parse(InputStream body, ObjLongConsumer<Region> action) throws IOException {
-return RegionApi.stream(body, in -> {
-RegionInfo region = ApiJson.read(RegionInfo.class, in);
-action.accept(region.region(), Math.max(1, region.samePlacement()));
-return true;
-});
-}
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
+    public static Regions parse(InputStream body, ObjLongConsumer<Region> action)
+            throws IOException {
+        return RegionApi.stream(
+                body,
+                in -> {
+                    RegionInfo region = ApiJson.read(RegionInfo.class, in);
+                    action.accept(region.region(), Math.max(1, region.samePlacement()));
+                    return true;
+                });
+    }
 }

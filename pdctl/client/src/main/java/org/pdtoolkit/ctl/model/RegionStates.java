@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.outage.ClusterFacts;

@@ -1,13 +1,12 @@
 package org.pdtoolkit.ctl.model;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.DrStatus;
@@ -21,11 +20,12 @@ import org.pdtoolkit.schedule.replication.SiteReplication;
  */
 public record ReplicationStatus(SiteReplication mode, double progress) {
 
-
     /** Reads the mode, which takes one request unless it is dr-auto-sync. */
     public static ReplicationStatus read(PdClient client) {
-return client.getIfServed("get the replication mode", ConfigApi.REPLICATION_MODE).map(section -> read(client, section)).orElse(new ReplicationStatus(SiteReplication.MAJORITY, 0));
-}
+        return client.getIfServed("get the replication mode", ConfigApi.REPLICATION_MODE)
+                .map(section -> read(client, section))
+                .orElse(new ReplicationStatus(SiteReplication.MAJORITY, 0));
+    }
 
     /** Like {@link #read(PdClient)}, for a caller that has the section {@code replication-mode}. */
     public static ReplicationStatus read(PdClient client, ConfigApi.ReplicationMode section) {
@@ -33,7 +33,9 @@ return client.getIfServed("get the replication mode", ConfigApi.REPLICATION_MODE
         if (!mode.enabled()) {
             return new ReplicationStatus(mode, 0);
         }
-        ClusterApi.DrProgress json = client.get("get the state of dr-auto-sync", ClusterApi.REPLICATION_STATUS).drAutoSync();
+        ClusterApi.DrProgress json =
+                client.get("get the state of dr-auto-sync", ClusterApi.REPLICATION_STATUS)
+                        .drAutoSync();
         SiteReplication stated = withStatus(mode, json, List.of());
         if ((stated.is(DrState.ASYNC) || stated.is(DrState.ASYNC_WAIT))
                 && !stated.status().connected()) {
@@ -58,22 +60,21 @@ return client.getIfServed("get the replication mode", ConfigApi.REPLICATION_MODE
                 DrState.of(json.state())
                         .map(state ->
                                 new DrStatus(
-                                        state,
-                                        json.stateId(),
-                                        0,
-                                        available,
-                                        json.drConnected()))
+                                        state, json.stateId(), 0, available, json.drConnected()))
                         .orElse(SiteReplication.NO_STATUS);
         return new SiteReplication(mode.enabled(), mode.zones(), status, Set.of());
     }
 
     /** Returns the mode and the labels of the section {@code replication-mode}. */
-public static SiteReplication configured(SiteReplication old, ConfigApi.ReplicationMode section) {
-ConfigApi.Sites sites = section.drAutoSync();
-return new SiteReplication(section.replicationMode().replace('_', '-').equalsIgnoreCase("dr-auto-sync"), new DrZones(sites.labelKey(), sites.primary(), sites.dr(), 0, 0), old.status(), Set.of());
-}
-
-
+    public static SiteReplication configured(
+            SiteReplication old, ConfigApi.ReplicationMode section) {
+        ConfigApi.Sites sites = section.drAutoSync();
+        return new SiteReplication(
+                section.replicationMode().replace('_', '-').equalsIgnoreCase("dr-auto-sync"),
+                new DrZones(sites.labelKey(), sites.primary(), sites.dr(), 0, 0),
+                old.status(),
+                Set.of());
+    }
 
     /** Returns the site of each store id; an empty string for an unknown store. */
     public LongFunction<String> sites(StoreLiveness stores) {

@@ -1,13 +1,13 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.ConfigApi.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.ConfigApi.Schedule;
 import org.pdtoolkit.units.GoDuration;
 
 /**
@@ -46,12 +46,18 @@ public record SchedulingBlock(
      * @param defaultValue PD's default value
      */
     private record Switch(
-            String name, Function<Schedule, Object> stored,
+            String name,
+            Function<Schedule, Object> stored,
             Predicate<String> off,
             String defaultValue,
             String effect,
             Set<Work> stops) {
-        static Switch limit(String name, Function<Schedule, Object> stored, String defaultValue, String effect, Work... stops) {
+        static Switch limit(
+                String name,
+                Function<Schedule, Object> stored,
+                String defaultValue,
+                String effect,
+                Work... stops) {
             return new Switch(name, stored, "0"::equals, defaultValue, effect, Set.of(stops));
         }
 
@@ -59,8 +65,15 @@ public record SchedulingBlock(
             return new Switch(name, stored, "false"::equals, "true", effect, Set.of());
         }
 
-        static Switch delay(String name, Function<Schedule, Object> stored, Duration least, String defaultValue, String effect) {
-            return new Switch(name, stored,
+        static Switch delay(
+                String name,
+                Function<Schedule, Object> stored,
+                Duration least,
+                String defaultValue,
+                String effect) {
+            return new Switch(
+                    name,
+                    stored,
                     value -> !value.isEmpty() && GoDuration.parseMillis(value) >= least.toMillis(),
                     defaultValue,
                     effect,
@@ -71,54 +84,80 @@ public record SchedulingBlock(
     private static final List<Switch> SWITCHES =
             List.of(
                     new Switch(
-                            "halt-scheduling", Schedule::haltScheduling,
+                            "halt-scheduling",
+                            Schedule::haltScheduling,
                             "true"::equals,
                             "false",
                             "PD repairs, drains and balances nothing",
                             ALL),
                     new Switch(
-                            "scheduler-max-waiting-operator", Schedule::schedulerMaxWaitingOperator,
+                            "scheduler-max-waiting-operator",
+                            Schedule::schedulerMaxWaitingOperator,
                             "0"::equals,
                             "5",
                             "PD rejects the operators of all checkers and schedulers",
                             ALL),
                     Switch.limit(
-                            "replica-schedule-limit", Schedule::replicaScheduleLimit,
+                            "replica-schedule-limit",
+                            Schedule::replicaScheduleLimit,
                             "64",
                             "PD repairs no replicas and drains no stores",
                             Work.REPAIR),
                     Switch.limit(
-                            "leader-schedule-limit", Schedule::leaderScheduleLimit,
+                            "leader-schedule-limit",
+                            Schedule::leaderScheduleLimit,
                             "4",
                             "PD neither balances nor evicts leaders",
                             Work.LEADER_BALANCE),
                     Switch.limit(
-                            "region-schedule-limit", Schedule::regionScheduleLimit,
+                            "region-schedule-limit",
+                            Schedule::regionScheduleLimit,
                             "2048",
                             "PD does not balance regions",
                             Work.REGION_BALANCE),
                     Switch.limit(
-                            "hot-region-schedule-limit", Schedule::hotRegionScheduleLimit, "4", "PD does not balance hot regions"),
-                    Switch.limit("merge-schedule-limit", Schedule::mergeScheduleLimit, "8", "PD merges no regions"),
-                    Switch.limit("max-merge-region-size", Schedule::maxMergeRegionSize, "54", "PD merges no regions"),
+                            "hot-region-schedule-limit",
+                            Schedule::hotRegionScheduleLimit,
+                            "4",
+                            "PD does not balance hot regions"),
                     Switch.limit(
-                            "max-merge-region-keys", Schedule::maxMergeRegionKeys, "540000", "PD merges no regions with data"),
+                            "merge-schedule-limit",
+                            Schedule::mergeScheduleLimit,
+                            "8",
+                            "PD merges no regions"),
+                    Switch.limit(
+                            "max-merge-region-size",
+                            Schedule::maxMergeRegionSize,
+                            "54",
+                            "PD merges no regions"),
+                    Switch.limit(
+                            "max-merge-region-keys",
+                            Schedule::maxMergeRegionKeys,
+                            "540000",
+                            "PD merges no regions with data"),
                     Switch.flag(
-                            "enable-location-replacement", Schedule::enableLocationReplacement,
+                            "enable-location-replacement",
+                            Schedule::enableLocationReplacement,
                             "the replica checker moves no peer to improve its isolation"),
-                    Switch.flag("enable-tikv-split-region", Schedule::enableTikvSplitRegion, "TiKV cannot split regions that grow"),
+                    Switch.flag(
+                            "enable-tikv-split-region",
+                            Schedule::enableTikvSplitRegion,
+                            "TiKV cannot split regions that grow"),
                     Switch.delay(
-                            "max-store-down-time", Schedule::maxStoreDownTime,
+                            "max-store-down-time",
+                            Schedule::maxStoreDownTime,
                             Duration.ofDays(1),
                             "30m",
                             "peers on a dead store are not replaced before then"),
                     Switch.delay(
-                            "patrol-region-interval", Schedule::patrolRegionInterval,
+                            "patrol-region-interval",
+                            Schedule::patrolRegionInterval,
                             Duration.ofMinutes(1),
                             "10ms",
                             "the checkers hardly visit any regions"),
                     Switch.delay(
-                            "split-merge-interval", Schedule::splitMergeInterval,
+                            "split-merge-interval",
+                            Schedule::splitMergeInterval,
                             Duration.ofDays(7),
                             "1h",
                             "PD merges nothing for that long after a split or a leader change"));
@@ -127,12 +166,21 @@ public record SchedulingBlock(
     private static final List<Switch> REPLICA_SWITCHES =
             List.of(
                     Switch.flag(
-                            "enable-remove-down-replica", Schedule::enableRemoveDownReplica, "peers on down stores are not replaced"),
+                            "enable-remove-down-replica",
+                            Schedule::enableRemoveDownReplica,
+                            "peers on down stores are not replaced"),
                     Switch.flag(
-                            "enable-replace-offline-replica", Schedule::enableReplaceOfflineReplica,
+                            "enable-replace-offline-replica",
+                            Schedule::enableReplaceOfflineReplica,
                             "stores that are being removed do not drain"),
-                    Switch.flag("enable-make-up-replica", Schedule::enableMakeUpReplica, "missing replicas are not added"),
-                    Switch.flag("enable-remove-extra-replica", Schedule::enableRemoveExtraReplica, "surplus replicas are not removed"));
+                    Switch.flag(
+                            "enable-make-up-replica",
+                            Schedule::enableMakeUpReplica,
+                            "missing replicas are not added"),
+                    Switch.flag(
+                            "enable-remove-extra-replica",
+                            Schedule::enableRemoveExtraReplica,
+                            "surplus replicas are not removed"));
 
     private static final List<String> BALANCERS =
             List.of(

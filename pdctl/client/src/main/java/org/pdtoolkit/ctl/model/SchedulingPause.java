@@ -1,23 +1,18 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.RuleApi.RegionLabel;
-import org.pdtoolkit.api.RuleApi.RegionLabelRule;
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.RuleApi.RegionLabel;
+import org.pdtoolkit.api.RuleApi.RegionLabelRule;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -59,21 +54,46 @@ public record SchedulingPause(
 
     /** Reads all pauses from either program. */
     public static List<SchedulingPause> read(PdClient client) {
-List<SchedulingPause> pauses = new ArrayList<>();
-for (SchedulingApi.PausedScheduler one : client.find("get the paused schedulers", SchedulingApi.PAUSES).orElse(List.of())) {
-Request resume = new Request("resume " + one.name(), SchedulingApi.PAUSE_SCHEDULER.at(one.name()), NO_DELAY);
-pauses.add(new SchedulingPause(Kind.SCHEDULER, one.name(), false, one.resumeAt(), resume, ""));
-}
-for (String checker : CHECKERS) {
-String name = checker + "-checker";
-Request resume = new Request("resume " + name, SchedulingApi.PAUSE_CHECKER.at(checker), NO_DELAY);
-client.find("get the state of " + name, SchedulingApi.CHECKER.at(checker).query("timestamp=true")).filter(SchedulingApi.CheckerState::paused).ifPresent(state -> pauses.add(new SchedulingPause(Kind.CHECKER, name, false, state.resumeAt(), resume, "")));
-}
-for (RegionLabelRule rule : client.find("get the label rules", RuleApi.LABEL_RULES).orElse(List.of())) {
-rule.labels().stream().filter(SchedulingPause::denies).findFirst().ifPresent(label -> pauses.add(ofLabel(rule, label)));
-}
-return pauses;
-}
+        List<SchedulingPause> pauses = new ArrayList<>();
+        for (SchedulingApi.PausedScheduler one :
+                client.find("get the paused schedulers", SchedulingApi.PAUSES).orElse(List.of())) {
+            Request resume =
+                    new Request(
+                            "resume " + one.name(),
+                            SchedulingApi.PAUSE_SCHEDULER.at(one.name()),
+                            NO_DELAY);
+            pauses.add(
+                    new SchedulingPause(
+                            Kind.SCHEDULER, one.name(), false, one.resumeAt(), resume, ""));
+        }
+        for (String checker : CHECKERS) {
+            String name = checker + "-checker";
+            Request resume =
+                    new Request(
+                            "resume " + name, SchedulingApi.PAUSE_CHECKER.at(checker), NO_DELAY);
+            client.find(
+                            "get the state of " + name,
+                            SchedulingApi.CHECKER.at(checker).query("timestamp=true"))
+                    .filter(SchedulingApi.CheckerState::paused)
+                    .ifPresent(state ->
+                            pauses.add(
+                                    new SchedulingPause(
+                                            Kind.CHECKER,
+                                            name,
+                                            false,
+                                            state.resumeAt(),
+                                            resume,
+                                            "")));
+        }
+        for (RegionLabelRule rule :
+                client.find("get the label rules", RuleApi.LABEL_RULES).orElse(List.of())) {
+            rule.labels().stream()
+                    .filter(SchedulingPause::denies)
+                    .findFirst()
+                    .ifPresent(label -> pauses.add(ofLabel(rule, label)));
+        }
+        return pauses;
+    }
 
     /** Returns, for example, {@code the merge checker is paused until TIME}. */
     public String describe() {
@@ -95,16 +115,19 @@ return pauses;
     }
 
     private static boolean denies(RegionLabel label) {
-        return label.key().equals("schedule")
-                && label.value().equalsIgnoreCase("deny");
+        return label.key().equals("schedule") && label.value().equalsIgnoreCase("deny");
     }
 
     private static SchedulingPause ofLabel(RegionLabelRule rule, RegionLabel label) {
         String id = rule.id();
         String what = "remove schedule=deny from the label rule " + id;
         List<RegionLabel> others = rule.labels().stream().filter(one -> !denies(one)).toList();
-RegionLabelRule rest = new RegionLabelRule(id, rule.index(), others, rule.ruleType(), rule.data());
-Request resume = others.isEmpty() ? new Request(what, RuleApi.DELETE_LABEL_RULE.at(id)) : new Request(what, RuleApi.SET_LABEL_RULE, Json.compact(rest));
+        RegionLabelRule rest =
+                new RegionLabelRule(id, rule.index(), others, rule.ruleType(), rule.data());
+        Request resume =
+                others.isEmpty()
+                        ? new Request(what, RuleApi.DELETE_LABEL_RULE.at(id))
+                        : new Request(what, RuleApi.SET_LABEL_RULE, Json.compact(rest));
         boolean permanent = label.ttl().isEmpty();
         return new SchedulingPause(
                 Kind.LABEL,
@@ -147,10 +170,4 @@ Request resume = others.isEmpty() ? new Request(what, RuleApi.DELETE_LABEL_RULE.
             return null;
         }
     }
-
-
-
-
-
-
 }

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.OutageApi.StoreInMaintenance;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,6 +12,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import org.pdtoolkit.api.OutageApi;
+import org.pdtoolkit.api.OutageApi.StoreInMaintenance;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -21,14 +23,17 @@ import org.pdtoolkit.ctl.client.PdClient;
 /** Store maintenance through pd-node's endpoint. */
 record ServerMaintenance(PdClient client) implements StoreMaintenance {
 
-
     @Override
     public boolean isNative() {
         return true;
     }
 
     private Map<Long, StoreInMaintenance> items() {
-        Map<Long, StoreInMaintenance> items = new LinkedHashMap<>(); client.get("get the stores in maintenance", OutageApi.MAINTENANCE).stores().forEach(item -> items.put(item.storeId(), item)); return items;
+        Map<Long, StoreInMaintenance> items = new LinkedHashMap<>();
+        client.get("get the stores in maintenance", OutageApi.MAINTENANCE)
+                .stores()
+                .forEach(item -> items.put(item.storeId(), item));
+        return items;
     }
 
     @Override
@@ -55,12 +60,21 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
             String who,
             boolean allowTiflashOutage,
             boolean allowAsync) {
-        OutageApi.MaintenanceRequest body = new OutageApi.MaintenanceRequest(stores, Math.max(1, duration.toSeconds()) + "s", who, false, allowTiflashOutage, allowAsync);
-Route<OutageApi.MaintenanceBegun> route = OutageApi.BEGIN_MAINTENANCE;
-return Json.read(route, client.call("begin the maintenance", route, body).body()).warnings(); }
+        OutageApi.MaintenanceRequest body =
+                new OutageApi.MaintenanceRequest(
+                        stores,
+                        Math.max(1, duration.toSeconds()) + "s",
+                        who,
+                        false,
+                        allowTiflashOutage,
+                        allowAsync);
+        Route<OutageApi.MaintenanceBegun> route = OutageApi.BEGIN_MAINTENANCE;
+        return Json.read(route, client.call("begin the maintenance", route, body).body())
+                .warnings();
+    }
 
-@Override
-public void end(List<Long> stores, Set<String> owners) {
+    @Override
+    public void end(List<Long> stores, Set<String> owners) {
         StringJoiner query = new StringJoiner("&");
         stores.forEach(id -> query.add("store_id=" + Long.toUnsignedString(id)));
         owners.forEach(who -> query.add("who=" + URLEncoder.encode(who, StandardCharsets.UTF_8)));

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +12,10 @@ import java.util.TreeSet;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -72,7 +73,9 @@ public final class StoreBalance {
             return labels.getOrDefault(key, "");
         }
 
-        StoreApi.StoreStatistics figures() { return status.status(); }
+        StoreApi.StoreStatistics figures() {
+            return status.status();
+        }
 
         /** Returns the score of one MiB at weight 1, or NaN if the store does not show it. */
         double slope() {
@@ -116,13 +119,14 @@ public final class StoreBalance {
      * #shares}.
      */
     public StoreBalance readRules(PdClient client) {
-        ConfigApi.Replication replication = client.get("get the replication settings", ConfigApi.REPLICATION);
+        ConfigApi.Replication replication =
+                client.get("get the replication settings", ConfigApi.REPLICATION);
         if (!replication.enablePlacementRules()) {
             addLocationLabels(replication.locationKeys());
-        } else { for (RuleApi.PlacementRule rule : client.get("get the rules", RuleApi.RULES)) {
+        } else {
+            for (RuleApi.PlacementRule rule : client.get("get the rules", RuleApi.RULES)) {
                 addLocationLabels(rule.locationLabels());
-                rule.labelConstraints()
-                        .forEach(one -> constraintKeys.add(lower(one.key())));
+                rule.labelConstraints().forEach(one -> constraintKeys.add(lower(one.key())));
             }
         }
         stores.forEach(store ->
@@ -206,9 +210,7 @@ public final class StoreBalance {
     /** Returns how many regions the balancer leaves alone because they are empty. */
     public static long emptyRegions(PdClient client) {
         RegionApi.RangeStatistics stats = client.get("count the empty regions", RegionApi.STATS);
-        return stats.count() < NEW_CLUSTER_REGIONS
-                ? 0
-                : stats.emptyCount();
+        return stats.count() < NEW_CLUSTER_REGIONS ? 0 : stats.emptyCount();
     }
 
     /**

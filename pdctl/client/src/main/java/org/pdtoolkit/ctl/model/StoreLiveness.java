@@ -1,16 +1,15 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.Store;
@@ -186,7 +185,6 @@ public record StoreLiveness(
     private static State state(StoreStatus store, long silenceMillis) {
         boolean recent = silenceMillis <= SILENT_MILLIS;
         return switch (store.state()) {
-            
             case "Tombstone" -> State.TOMBSTONE;
             case "Up" -> store.hasStatistics() || recent ? State.LIVE : State.UNKNOWN;
             case "Offline" ->
@@ -198,7 +196,9 @@ public record StoreLiveness(
     /** Returns the time since the last election, or a negative duration if PD does not tell. */
     static Duration leaderAge(PdClient client, long now) {
         try {
-            List<RaftApi.Election> elections = client.get("get the elections", RaftApi.ELECTIONS); if (!elections.isEmpty()) { Instant elected = elections.getFirst().time();
+            List<RaftApi.Election> elections = client.get("get the elections", RaftApi.ELECTIONS);
+            if (!elections.isEmpty()) {
+                Instant elected = elections.getFirst().time();
                 return Duration.ofMillis(Math.max(0, now - elected.toEpochMilli()));
             }
         } catch (CtlException e) {

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -19,17 +22,14 @@ import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreKind;
 
-/**
- * One item of PD's store list.
- */
+/** One item of PD's store list. */
 public record StoreStatus(StoreApi.Store item) {
     /** The store list, including tombstones, on which regions may still have peers. */
-    public static final Route<StoreApi.Stores> ALL = StoreApi.STORES.query("state=0&state=1&state=2");
+    public static final Route<StoreApi.Stores> ALL =
+            StoreApi.STORES.query("state=0&state=1&state=2");
 
     /** The labels that only the store itself sets. */
     public static final Set<String> RESERVED_LABELS = StoreKind.LABELS;
-
-
 
     /** Reads all stores, including tombstones, by id. */
     public static SortedMap<Long, StoreStatus> readAll(PdClient client) {
@@ -43,10 +43,10 @@ public record StoreStatus(StoreApi.Store item) {
 
     /** Reads the stores that are not tombstones, in PD's order. */
     public static List<StoreStatus> readListed(PdClient client) {
-        return client.get("get the stores", StoreApi.STORES).stores().stream().map(StoreStatus::new).toList();
+        return client.get("get the stores", StoreApi.STORES).stores().stream()
+                .map(StoreStatus::new)
+                .toList();
     }
-
-
 
     static SortedMap<Long, StoreStatus> byId(StoreApi.Stores response) {
         SortedMap<Long, StoreStatus> stores = new TreeMap<>(Long::compareUnsigned);
@@ -147,17 +147,13 @@ public record StoreStatus(StoreApi.Store item) {
         return status().regionCount();
     }
 
-
-
-
-
     /** Returns a size of the disk in bytes, with about four significant digits. */
-public static long bytes(String size) {
-if (size.isEmpty() || !Character.isDigit(size.charAt(0))) {
-throw Json.invalid(new InvalidJsonException("expected a size, got '" + size + "'"));
-}
-return (long) Sizes.bytes(size);
-}
+    public static long bytes(String size) {
+        if (size.isEmpty() || !Character.isDigit(size.charAt(0))) {
+            throw Json.invalid(new InvalidJsonException("expected a size, got '" + size + "'"));
+        }
+        return (long) Sizes.bytes(size);
+    }
 
     /** Returns the used share of the disk, or NaN if the store has not reported its capacity. */
     public double usedShare() {
@@ -220,15 +216,13 @@ return (long) Sizes.bytes(size);
         return meta().stateName();
     }
 
-
-
     /** Returns the stored record. */
-public StoreApi.StoreMeta meta() {
-return item.store();
-}
+    public StoreApi.StoreMeta meta() {
+        return item.store();
+    }
 
     /** Returns the statistics. */
-public StoreApi.StoreStatistics status() {
-return item.status();
-}
+    public StoreApi.StoreStatistics status() {
+        return item.status();
+    }
 }

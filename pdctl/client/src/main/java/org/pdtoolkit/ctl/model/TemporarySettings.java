@@ -6,14 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.text.Times;
 
 /**
@@ -72,19 +70,28 @@ public record TemporarySettings(List<Entry> entries, CtlException failure) {
     }
 
     /** Returns the values by their names without the section. A value is always a string. */
-public Map<String, Object> values() {
-Map<String, Object> values = new LinkedHashMap<>();
-entries.forEach(entry -> values.put(entry.key(), entry.value()));
-return values;
-}
+    public Map<String, Object> values() {
+        Map<String, Object> values = new LinkedHashMap<>();
+        entries.forEach(entry -> values.put(entry.key(), entry.value()));
+        return values;
+    }
 
     private static String withoutSection(String name) {
         return name.startsWith(SECTION) ? name.substring(SECTION.length()) : name;
     }
 
     private static List<Entry> fetch(PdClient client) {
-return client.getIfServed(WHAT, ConfigApi.TEMPORARY).map(all -> all.stream().map(one -> new Entry(one.name(), one.value(), Instant.ofEpochMilli(one.expiresMs()))).toList()).orElseGet(() -> fromLeases(client));
-}
+        return client.getIfServed(WHAT, ConfigApi.TEMPORARY)
+                .map(all ->
+                        all.stream()
+                                .map(one ->
+                                        new Entry(
+                                                one.name(),
+                                                one.value(),
+                                                Instant.ofEpochMilli(one.expiresMs())))
+                                .toList())
+                .orElseGet(() -> fromLeases(client));
+    }
 
     /** Reads pd-server's values. Each is an etcd key with a lease. */
     private static List<Entry> fromLeases(PdClient client) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -20,8 +21,7 @@ import org.pdtoolkit.ctl.client.TransportFailure;
  * @param problem why the store is not known to take queries; empty if it does
  */
 record TiflashStatus(boolean known, String problem) {
-    private static final Request GET =
-            new Request("get the status", StoreApi.TIFLASH_STATUS);
+    private static final Request GET = new Request("get the status", StoreApi.TIFLASH_STATUS);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int BODY_BYTES_MAX = 32;
 

@@ -1,16 +1,17 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.StoreApi.UnregisteredStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.StoreApi;
+import org.pdtoolkit.api.StoreApi.UnregisteredStore;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -35,8 +36,6 @@ public record UnregisteredStores(
                     + " removed on purpose. Restart TiFlash write nodes first: TiFlash"
                     + " deletes the data in S3 of a store that PD does not list";
 
-
-
     /** Matches the ways in which PD's endpoints and pdctl say that they do not know a store. */
     private static final Pattern UNKNOWN_STORE =
             Pattern.compile("(?i)store\\b.*(not found|not exist)|no such store|invalid store id");
@@ -47,12 +46,19 @@ public record UnregisteredStores(
 
     /** Evaluates a response of the store list. */
     public static UnregisteredStores of(StoreApi.Stores list) {
-List<UnregisteredStore> all = list.unregistered();
-Map<Long, String> sources = new HashMap<>();
-all.forEach(store -> sources.put(store.id(), store.sourceAddress()));
-sources.values().removeIf(String::isEmpty);
-return new UnregisteredStores(list.unregisteredStores() != null, all.stream().map(UnregisteredStore::id).toList(), all.stream().filter(UnregisteredStore::connected).map(UnregisteredStore::id).toList(), sources);
-}
+        List<UnregisteredStore> all = list.unregistered();
+        Map<Long, String> sources = new HashMap<>();
+        all.forEach(store -> sources.put(store.id(), store.sourceAddress()));
+        sources.values().removeIf(String::isEmpty);
+        return new UnregisteredStores(
+                list.unregisteredStores() != null,
+                all.stream().map(UnregisteredStore::id).toList(),
+                all.stream()
+                        .filter(UnregisteredStore::connected)
+                        .map(UnregisteredStore::id)
+                        .toList(),
+                sources);
+    }
 
     /**
      * Returns the failure of a command, corrected if it denies a store that is only unregistered.
@@ -64,7 +70,9 @@ return new UnregisteredStores(list.unregisteredStores() != null, all.stream().ma
             return failure;
         }
         UnregisteredStores all =
-                Cancellation.orElse(() -> of(client.get().get("get the stores", ROUTE)), new UnregisteredStores(false, List.of(), List.of()));
+                Cancellation.orElse(
+                        () -> of(client.get().get("get the stores", ROUTE)),
+                        new UnregisteredStores(false, List.of(), List.of()));
         List<String> words = List.of(message.split("[\\s,;]+|: ", -1));
         List<Long> named =
                 all.ids.stream().filter(id -> words.contains(Long.toUnsignedString(id))).toList();

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.tidb;
 
-import org.pdtoolkit.api.GcApi.SafePoints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.GcApi.SafePoints;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Json;

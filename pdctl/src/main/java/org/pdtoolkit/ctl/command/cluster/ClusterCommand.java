@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.cluster;
 
+import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Response;

@@ -1,11 +1,11 @@
 package org.pdtoolkit.ctl.command.cluster;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
@@ -124,7 +124,11 @@ final class MaintenanceActions {
 
     private static void resumeChecker(Invocation call) {
         String name = oneOf(call, "a checker", CHECKERS);
-        WriteResults.post(call, "resume the checker", SchedulingApi.PAUSE_CHECKER.at(name), Map.of("delay", 0));
+        WriteResults.post(
+                call,
+                "resume the checker",
+                SchedulingApi.PAUSE_CHECKER.at(name),
+                Map.of("delay", 0));
     }
 
     private static MemberStates.Member raftLeader(MemberStates states, String what) {

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command.cluster;
 
 import java.util.List;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -12,7 +13,6 @@ import org.pdtoolkit.ctl.client.Request;
  * {@link MaintenanceActions} has the other subcommands.
  */
 public final class MaintenanceCommand {
-
 
     private MaintenanceCommand() {}
 
@@ -56,20 +56,30 @@ public final class MaintenanceCommand {
                 .argument("ID", "the task id");
     }
 
-
-
     private static void set(Invocation call) {
         String description = call.option("--desc") == null ? "" : call.option("--desc");
-        Request request = new Request("start the maintenance task", AdminApi.START_TASK.at(call.arguments().toArray()), description);
+        Request request =
+                new Request(
+                        "start the maintenance task",
+                        AdminApi.START_TASK.at(call.arguments().toArray()),
+                        description);
         WriteResults.showRaw(
                 call, call.client().call(request.withHeader("Content-Type", "text/plain")));
     }
 
     private static void show(Invocation call) {
-        ApiCommands.show(call, "get the maintenance task", call.arguments().isEmpty() ? AdminApi.TASKS : AdminApi.TASK.at(call.argument(0)));
+        ApiCommands.show(
+                call,
+                "get the maintenance task",
+                call.arguments().isEmpty() ? AdminApi.TASKS : AdminApi.TASK.at(call.argument(0)));
     }
 
     private static void delete(Invocation call) {
-        WriteResults.showRaw(call, call.client().call("end the maintenance task", AdminApi.END_TASK.at(call.arguments().toArray())));
+        WriteResults.showRaw(
+                call,
+                call.client()
+                        .call(
+                                "end the maintenance task",
+                                AdminApi.END_TASK.at(call.arguments().toArray())));
     }
 }

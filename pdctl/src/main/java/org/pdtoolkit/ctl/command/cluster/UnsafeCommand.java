@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -24,7 +25,6 @@ import org.pdtoolkit.ctl.text.Durations;
  * lose data.
  */
 public final class UnsafeCommand {
-
 
     private static final String EXAMPLE = "pdctl unsafe remove-failed-stores 4,5";
 
@@ -126,7 +126,9 @@ public final class UnsafeCommand {
         if (call.flag("--disable-paranoid-check")) {
             body.put("disable-paranoid-check", true);
         }
-        Request start = new Request("start the recovery", AdminApi.REMOVE_FAILED_STORES, Json.compact(body));
+        Request start =
+                new Request(
+                        "start the recovery", AdminApi.REMOVE_FAILED_STORES, Json.compact(body));
         String who = detect ? "the detected failed stores" : "stores " + words.get(0);
         Confirmation.ask(
                 call,

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.KeyspaceApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -92,8 +93,11 @@ final class AffinityCommand {
 
     private static void show(Invocation call) {
         String what = "get the affinity groups";
-Object shown = call.option("--table-id") != null ? call.client().get(what, KeyspaceApi.AFFINITY_GROUP.at(group(call)).raw()) : call.client().get(what, KeyspaceApi.AFFINITY_GROUPS).affinityGroups();
-call.show(View.body(Json.pretty(shown)));
+        Object shown =
+                call.option("--table-id") != null
+                        ? call.client().get(what, KeyspaceApi.AFFINITY_GROUP.at(group(call)).raw())
+                        : call.client().get(what, KeyspaceApi.AFFINITY_GROUPS).affinityGroups();
+        call.show(View.body(Json.pretty(shown)));
     }
 
     private static void delete(Invocation call) {
@@ -103,7 +107,10 @@ call.show(View.body(Json.pretty(shown)));
                 call,
                 "the regions of " + group + " will no longer be kept on the same stores",
                 call.option("--table-id"));
-        call.client().call("delete the affinity group", KeyspaceApi.DELETE_AFFINITY_GROUP.at(group).query(force));
+        call.client()
+                .call(
+                        "delete the affinity group",
+                        KeyspaceApi.DELETE_AFFINITY_GROUP.at(group).query(force));
         String done = "Affinity group " + group + " deleted";
         call.show(WriteResults.withMessage(done, done + "\n"));
     }

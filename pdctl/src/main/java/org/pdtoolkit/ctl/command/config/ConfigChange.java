@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -17,7 +19,6 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.command.config.SettingValues.Setting;
 import org.pdtoolkit.ctl.model.LeaderRejection;
@@ -25,7 +26,6 @@ import org.pdtoolkit.ctl.preview.Effect;
 
 /** {@code config set} and {@code config delete}. */
 final class ConfigChange {
-
 
     private static final String CHANGE = "change the configuration";
     private static final String REPLICAS = "max-replicas";
@@ -122,7 +122,8 @@ final class ConfigChange {
 
     /** Returns the current settings under a path, or none if the server lacks that endpoint. */
     private static List<Setting> settings(Invocation call, Route<?> route) {
-        return SettingValues.flatten("", call.client().getIfServed("get the configuration", route.raw()).orElse(null));
+        return SettingValues.flatten(
+                "", call.client().getIfServed("get the configuration", route.raw()).orElse(null));
     }
 
     static CtlException withSuggestion(CtlException e, List<Setting> settings, String key) {
@@ -134,7 +135,7 @@ final class ConfigChange {
 
     private static void warnIfFewerReplicas(Invocation call, JsonNumber wanted) {
         long now = call.client().get("get the configuration", ConfigApi.REPLICATION).maxReplicas();
-if (Double.parseDouble(wanted.text()) < now) {
+        if (Double.parseDouble(wanted.text()) < now) {
             call.note(
                     "lowering max-replicas (currently "
                             + now
@@ -219,9 +220,13 @@ if (Double.parseDouble(wanted.text()) < now) {
 
     private static void setMode(Invocation call) {
         List<String> words = call.arguments();
-        
+
         if (words.size() == 1) {
-            WriteResults.post(call, CHANGE, ConfigApi.SET_REPLICATION_MODE, Map.of("replication-mode", words.get(0)));
+            WriteResults.post(
+                    call,
+                    CHANGE,
+                    ConfigApi.SET_REPLICATION_MODE,
+                    Map.of("replication-mode", words.get(0)));
             return;
         }
         String example = "pdctl config set replication-mode dr-auto-sync dr-replicas 1";
@@ -245,7 +250,11 @@ if (Double.parseDouble(wanted.text()) < now) {
                     "'pdctl config show replication-mode' lists the settings");
         }
         try {
-            WriteResults.post(call, CHANGE, ConfigApi.SET_REPLICATION_MODE, Map.of(words.get(0), Map.of(key, value)));
+            WriteResults.post(
+                    call,
+                    CHANGE,
+                    ConfigApi.SET_REPLICATION_MODE,
+                    Map.of(words.get(0), Map.of(key, value)));
         } catch (CtlException e) {
             throw setting != null && SettingValues.isUndecodable(e)
                     ? SettingValues.wrongType(setting, words.get(2), e)
@@ -319,6 +328,12 @@ if (Double.parseDouble(wanted.text()) < now) {
         if (service.equals("rate-limit")) {
             body.put("type", "label");
         }
-        WriteResults.post(call, CHANGE, service.equals("rate-limit") ? AuditApi.SET_RATE_LIMIT : AuditApi.SET_GRPC_RATE_LIMIT, body);
+        WriteResults.post(
+                call,
+                CHANGE,
+                service.equals("rate-limit")
+                        ? AuditApi.SET_RATE_LIMIT
+                        : AuditApi.SET_GRPC_RATE_LIMIT,
+                body);
     }
 }

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -66,12 +69,29 @@ public final class ConfigCommand {
                 .example("pdctl config show", "pdctl config show schedule")
                 .with(fromPd(part("all", "Shows the leader's full configuration.", ConfigApi.ALL)))
                 .with(fromPd(part("schedule", "Shows the schedule settings.", ConfigApi.SCHEDULE)))
-                .with(fromPd(part("replication", "Shows the replication settings.", ConfigApi.REPLICATION)))
+                .with(
+                        fromPd(
+                                part(
+                                        "replication",
+                                        "Shows the replication settings.",
+                                        ConfigApi.REPLICATION)))
                 .with(DefaultSettings.show())
                 .with(TemporaryCommands.show())
-                .with(part("label-property", "Shows the label properties.", ConfigApi.LABEL_PROPERTIES))
-                .with(part("cluster-version", "Shows the cluster's version.", ConfigApi.CLUSTER_VERSION))
-                .with(part("replication-mode", "Shows the replication mode.", ConfigApi.REPLICATION_MODE))
+                .with(
+                        part(
+                                "label-property",
+                                "Shows the label properties.",
+                                ConfigApi.LABEL_PROPERTIES))
+                .with(
+                        part(
+                                "cluster-version",
+                                "Shows the cluster's version.",
+                                ConfigApi.CLUSTER_VERSION))
+                .with(
+                        part(
+                                "replication-mode",
+                                "Shows the replication mode.",
+                                ConfigApi.REPLICATION_MODE))
                 .with(part("server", "Shows the pd-server settings.", ConfigApi.PD_SERVER))
                 .with(
                         ApiCommands.node(
@@ -159,10 +179,11 @@ public final class ConfigCommand {
         Map<String, Object> shown = new TreeMap<>();
         for (String part : List.of("replication", "schedule")) {
             Object section = ApiCommands.sorted(Json.fields(all).get(part));
-if (section instanceof Map<?, ?> settings) {
-settings.keySet().removeAll(HIDDEN);
-}
-shown.put(part, section); }
+            if (section instanceof Map<?, ?> settings) {
+                settings.keySet().removeAll(HIDDEN);
+            }
+            shown.put(part, section);
+        }
         call.show(View.body(Json.pretty(shown)));
         TemporaryCommands.noteOverrides(call);
     }

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -14,7 +15,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
@@ -52,13 +52,10 @@ final class LiveSchedulers {
 
     LiveSchedulers(PdClient client, String clusterId, ConfigApi.Config config) {
         this.client = client;
-        version =
-                Settings.DEFAULTS.with(
-                        Setting.CLUSTER_VERSION, config.clusterVersion());
+        version = Settings.DEFAULTS.with(Setting.CLUSTER_VERSION, config.clusterVersion());
         List<String> names = client.get("get the schedulers", SchedulingApi.SCHEDULERS);
         if (names.isEmpty()
-                && config.schedule().schedulersV2().stream()
-                        .anyMatch(entry -> !entry.disable())) {
+                && config.schedule().schedulersV2().stream().anyMatch(entry -> !entry.disable())) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "cannot read the schedulers: the leader has not started them yet",
@@ -104,8 +101,10 @@ final class LiveSchedulers {
 
     private Object read(String name) {
         try {
-            
-            return ClusterConfig.parse(client.call("get the settings of " + name, SchedulingApi.CONFIG.at(name)).body());
+
+            return ClusterConfig.parse(
+                    client.call("get the settings of " + name, SchedulingApi.CONFIG.at(name))
+                            .body());
         } catch (CtlException e) {
             // Older versions of PD have no endpoint for a scheduler without settings.
             if (e.is(Reason.MISSING_ROUTE)) {

@@ -1,16 +1,19 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -52,6 +55,7 @@ final class LiveSettings {
 
     private final PdClient client;
     private final Members members;
+    private final Map<String, Object> whole = new LinkedHashMap<>();
     private final ConfigApi.Config config;
     private final Map<String, Object> settings = new TreeMap<>();
     private RuleSet rules;
@@ -61,11 +65,10 @@ final class LiveSettings {
     LiveSettings(PdClient client) {
         this.client = client;
         members = client.members();
-        Map<String, Object> whole = new LinkedHashMap<>(Json.fields(wholeConfig()));
-SECTIONS.forEach((section, route) -> whole.put(section, client.get(GET, route.raw())));
-config = Json.convert(ConfigApi.Config.class, whole);
-        for (SettingValues.Setting one :
-                SettingValues.flatten("", ClusterConfig.settings(whole))) {
+        whole.putAll(Json.fields(wholeConfig()));
+        SECTIONS.forEach((section, route) -> whole.put(section, client.get(GET, route.raw())));
+        config = Json.convert(ConfigApi.Config.class, whole);
+        for (SettingValues.Setting one : SettingValues.flatten("", ClusterConfig.settings(whole))) {
             if (!(one.value() instanceof Map<?, ?>)
                     && !one.path().matches("(cluster-version|label-property|.*meta-service-).*")) {
                 settings.put(one.path(), one.value());
@@ -80,12 +83,10 @@ config = Json.convert(ConfigApi.Config.class, whole);
         }
     }
 
-
-
     /** Asks the leader if it is reachable: a follower of pd-server has outdated sections. */
     private Object wholeConfig() {
-        Object whole = client.get(GET, ConfigApi.ALL.raw());
-String responder = Json.convert(ConfigApi.Config.class, whole).name();
+        Object seen = client.get(GET, ConfigApi.ALL.raw());
+        String responder = Json.convert(ConfigApi.Config.class, seen).name();
         for (MemberApi.Member member : members.members()) {
             if (member.name().equals(members.leader())
                     && !member.name().equals(responder)
@@ -101,7 +102,7 @@ String responder = Json.convert(ConfigApi.Config.class, whole).name();
                 }
             }
         }
-        return whole;
+        return seen;
     }
 
     private List<String> rejectLeader() {
@@ -127,7 +128,7 @@ String responder = Json.convert(ConfigApi.Config.class, whole).name();
 
     /** Returns the leader's whole configuration, which includes what a file cannot set. */
     Object config() {
-        return config;
+        return whole;
     }
 
     /** Returns the stored settings by dotted name, in the JSON types that the server uses. */

@@ -1,18 +1,11 @@
 package org.pdtoolkit.ctl.command.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
-import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -22,7 +15,6 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 
 /** The placement rules that a settings file may hold, and their JSON form. */
 final class ManagedRules {
-
 
     private ManagedRules() {}
 
@@ -36,19 +28,23 @@ final class ManagedRules {
                 body -> {
                     rules.clear();
                     groups.clear();
-                    RuleApi.forEachBundle(body, id -> RuleOwner.programOf(id).isEmpty(), bundle -> {
-String id = bundle.groupId();
-groups.put(id, new RuleGroup(id, bundle.groupIndex(), bundle.groupOverride()));
-bundle.rules().stream().map(rule -> rule.input().stored()).forEach(rule -> rules.put(rule.key(), rule));
-});
+                    RuleApi.forEachBundle(
+                            body,
+                            id -> RuleOwner.programOf(id).isEmpty(),
+                            bundle -> {
+                                String id = bundle.groupId();
+                                groups.put(
+                                        id,
+                                        new RuleGroup(
+                                                id, bundle.groupIndex(), bundle.groupOverride()));
+                                bundle.rules().stream()
+                                        .map(rule -> rule.input().stored())
+                                        .forEach(rule -> rules.put(rule.key(), rule));
+                            });
                 });
         rules.putIfAbsent(RuleSet.DEFAULT_RULE, null);
         return RuleSet.defaults(Settings.DEFAULTS).with(rules, groups);
     }
-
-
-
-
 
     /** Returns the fields of a rule that are set, without its group and id. Null for no rule. */
     static Map<String, Object> fields(Rule rule) {

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.api.RuleApi.RuleEdit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,12 +11,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.RuleApi.RuleEdit;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
-import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -187,21 +186,22 @@ final class PlacementChanges {
     }
 
     /** An export leaves some fields out of pd/default, so adding one must not clear the others. */
-private RuleEdit completed(RuleEdit rule) {
-boolean own = rule.count() != null && defaultRule(current) != null;
-Rule model = own ? defaultRule(current) : RuleSet.defaultRule(wanted);
-return rule.withDefaults(model.count(), model.locationLabels(), model.isolationLevel());
-}
+    private RuleEdit completed(RuleEdit rule) {
+        boolean own = rule.count() != null && defaultRule(current) != null;
+        Rule model = own ? defaultRule(current) : RuleSet.defaultRule(wanted);
+        return rule.withDefaults(model.count(), model.locationLabels(), model.isolationLevel());
+    }
 
-private void readRule(String group, Located entry) {
-        RuleEdit rule; try {
+    private void readRule(String group, Located entry) {
+        RuleEdit rule;
+        try {
             rule = new RuleFile(file.source()).ruleOfBundle(entry);
         } catch (CtlException e) {
             file.mistake(entry, e);
             return;
         }
         Rule.Key key = new Rule.Key(group, rule.id());
-        
+
         Located first = ruleSources.put(key, entry);
         if (first != null) {
             String message = name(key) + " appears twice, first in line " + first.line();
@@ -215,7 +215,11 @@ private void readRule(String group, Located entry) {
                     "set count to the number of replicas, or to 0 to delete the rule");
         } else {
             try {
-                edit(key, (key.equals(RuleSet.DEFAULT_RULE) ? completed(rule) : rule).rule(group).input());
+                edit(
+                        key,
+                        (key.equals(RuleSet.DEFAULT_RULE) ? completed(rule) : rule)
+                                .rule(group)
+                                .input());
             } catch (RuleRefused e) {
                 file.mistake(entry, "invalid " + name(key) + ": " + reason(e), hint(e));
             }
@@ -403,7 +407,8 @@ private void readRule(String group, Located entry) {
                 body.add(bundle(sent, id));
             }
         }
-        Route<?> route = groupEdits.isEmpty() ? RuleApi.BATCH : RuleApi.SET_BUNDLES.query("partial=true");
+        Route<?> route =
+                groupEdits.isEmpty() ? RuleApi.BATCH : RuleApi.SET_BUNDLES.query("partial=true");
         boolean independent =
                 !plan.has(Stage.LABELS, Stage.STRICT_LABELS, Stage.REPLICATION, Stage.ENABLE_RULES)
                         && !settings.changes(Setting.KEY_TYPE);

@@ -2,6 +2,9 @@ package org.pdtoolkit.ctl.command.config;
 
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;

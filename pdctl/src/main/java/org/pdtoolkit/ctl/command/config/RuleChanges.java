@@ -3,11 +3,10 @@ package org.pdtoolkit.ctl.command.config;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Omitted;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -27,9 +26,6 @@ import org.pdtoolkit.ctl.text.Words;
  */
 final class RuleChanges {
 
-
-
-
     /** A rule, or the settings of a group if {@code rule} is null. */
     private record Key(String group, String rule) {
         String name() {
@@ -47,8 +43,7 @@ final class RuleChanges {
     RuleChanges(Invocation call) {
         this.call = call;
         try {
-            call.client().get(RuleGroups.GET, RuleApi.BUNDLES)
-                    .forEach(this::addBundle);
+            call.client().get(RuleGroups.GET, RuleApi.BUNDLES).forEach(this::addBundle);
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;
@@ -84,7 +79,7 @@ final class RuleChanges {
     void addBundle(RuleApi.Bundle bundle) {
         String group = bundle.groupId();
         record Settings(@Omitted long index, @Omitted boolean override) {}
-Object set = Json.tree(new Settings(bundle.groupIndex(), bundle.groupOverride()));
+        Object set = Json.tree(new Settings(bundle.groupIndex(), bundle.groupOverride()));
         if (!set.equals(Map.of())) {
             after.put(new Key(group, null), set);
         }
@@ -92,8 +87,6 @@ Object set = Json.tree(new Settings(bundle.groupIndex(), bundle.groupOverride())
             after.put(new Key(group, rule.id()), Json.tree(rule.content()));
         }
     }
-
-
 
     /** Returns the changes, deletions first. */
     private List<Effect> effects() {

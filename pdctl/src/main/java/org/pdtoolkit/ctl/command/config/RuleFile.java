@@ -1,8 +1,6 @@
 package org.pdtoolkit.ctl.command.config;
 
 import java.lang.reflect.ParameterizedType;
-import org.pdtoolkit.api.RuleApi.RuleEdit;
-import org.pdtoolkit.api.RuleApi.BundleEdit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -13,7 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.RecordField;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.RuleApi.BundleEdit;
+import org.pdtoolkit.api.RuleApi.RuleEdit;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.cli.YamlFile;
@@ -49,24 +52,32 @@ final class RuleFile {
 
     /** A kind of JSON object, with the types of its fields. */
     private record Shape(String name, Map<String, Type> fields) {
-static Shape of(String name, Class<?> record) {
-return new Shape(name, RecordField.of(record).stream().collect(Collectors.toMap(RecordField::name, Shape::typeOf)));
-}
+        static Shape of(String name, Class<?> record) {
+            return new Shape(
+                    name,
+                    RecordField.of(record).stream()
+                            .collect(Collectors.toMap(RecordField::name, Shape::typeOf)));
+        }
 
-private static Type typeOf(RecordField field) {
-if (field.type() instanceof ParameterizedType list) {
-Object item = list.getActualTypeArguments()[0];
-return item.equals(String.class) ? Type.STRINGS : item.equals(RuleEdit.class) ? Type.RULES : Type.CONSTRAINTS;
-}
-return field.type().equals(String.class) ? Type.STRING : field.type().equals(boolean.class) ? Type.BOOLEAN : Type.INTEGER;
-}
-}
+        private static Type typeOf(RecordField field) {
+            if (field.type() instanceof ParameterizedType list) {
+                Object item = list.getActualTypeArguments()[0];
+                return item.equals(String.class)
+                        ? Type.STRINGS
+                        : item.equals(RuleEdit.class) ? Type.RULES : Type.CONSTRAINTS;
+            }
+            return field.type().equals(String.class)
+                    ? Type.STRING
+                    : field.type().equals(boolean.class) ? Type.BOOLEAN : Type.INTEGER;
+        }
+    }
 
     private static final Shape RULE = Shape.of("a rule", RuleEdit.class);
 
     private static final Shape BUNDLE = Shape.of("a rule bundle", BundleEdit.class);
 
-    private static final Shape CONSTRAINT = Shape.of("a label constraint", RuleApi.Constraint.class);
+    private static final Shape CONSTRAINT =
+            Shape.of("a label constraint", RuleApi.Constraint.class);
 
     /** The fields of an entry that deletes a rule without saying {@code "count": 0}. */
     private static final Set<String> DELETION =
@@ -105,7 +116,9 @@ return field.type().equals(String.class) ? Type.STRING : field.type().equals(boo
         Set<Object> added = new HashSet<>();
         for (Located entry :
                 root.content() instanceof Map ? List.of(root) : items(root, Type.RULES.expected)) {
-            Map<String, Object> fields = object(entry, RULE); RuleEdit rule = Json.convert(RuleEdit.class, fields); require(entry, rule.groupId(), "group_id", "the rule");
+            Map<String, Object> fields = object(entry, RULE);
+            RuleEdit rule = Json.convert(RuleEdit.class, fields);
+            require(entry, rule.groupId(), "group_id", "the rule");
             require(entry, rule.id(), "id", "the rule");
             if (rule.count() != null && rule.count() < 0) {
                 warn.accept(
@@ -119,7 +132,8 @@ return field.type().equals(String.class) ? Type.STRING : field.type().equals(boo
             if (action.equals("add")) {
                 requireNew(entry, added, "rule " + rule.groupId() + "/" + rule.id());
             }
-            fields.put("action", action); rules.add(fields);
+            fields.put("action", action);
+            rules.add(fields);
         }
         return rules;
     }
@@ -128,9 +142,7 @@ return field.type().equals(String.class) ? Type.STRING : field.type().equals(boo
         String name = "rule " + rule.groupId() + "/" + rule.id();
         String hint = "set \"count\" to the number of replicas, or to 0 to delete the rule";
         String given = rule.action();
-        if (rule.count() == null
-                && !DELETION.containsAll(named)
-                && !given.equals("del")) {
+        if (rule.count() == null && !DELETION.containsAll(named) && !given.equals("del")) {
             throw file.error(entry, name + " has no count, which would delete it", hint);
         }
         long count = rule.count() == null ? 0 : rule.count();
@@ -165,7 +177,8 @@ return field.type().equals(String.class) ? Type.STRING : field.type().equals(boo
     }
 
     private RuleApi.Bundle bundle(Located entry) {
-        RuleApi.Bundle bundle = Json.convert(BundleEdit.class, object(entry, BUNDLE)).bundle(); require(entry, bundle.groupId(), "group_id", "the rule bundle");
+        RuleApi.Bundle bundle = Json.convert(BundleEdit.class, object(entry, BUNDLE)).bundle();
+        require(entry, bundle.groupId(), "group_id", "the rule bundle");
         return bundle;
     }
 
@@ -181,7 +194,8 @@ return field.type().equals(String.class) ? Type.STRING : field.type().equals(boo
     }
 
     /** Reads one rule of a bundle. */
-    RuleEdit ruleOfBundle(Located entry) { RuleEdit rule = Json.convert(RuleEdit.class, object(entry, RULE));
+    RuleEdit ruleOfBundle(Located entry) {
+        RuleEdit rule = Json.convert(RuleEdit.class, object(entry, RULE));
         require(entry, rule.id(), "id", "the rule");
         if (rule.deleteByIdPrefix() || rule.action().equals("del")) {
             throw file.error(
@@ -305,10 +319,10 @@ return field.type().equals(String.class) ? Type.STRING : field.type().equals(boo
     }
 
     private void require(Located entry, String value, String name, String subject) {
-if (value.isEmpty()) {
-throw file.error(entry, subject + " has no " + name, "add the field \"" + name + "\"");
-}
-}
+        if (value.isEmpty()) {
+            throw file.error(entry, subject + " has no " + name, "add the field \"" + name + "\"");
+        }
+    }
 
     private void requireNew(Located entry, Set<Object> seen, String name) {
         if (!seen.add(name)) {

@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -17,7 +19,6 @@ import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 
@@ -64,7 +65,9 @@ final class RuleGroups {
 
     private static void show(Invocation call) {
         List<String> words = call.arguments();
-        ApiCommands.show(call, read(call, words.isEmpty() ? RuleApi.GROUPS : RuleApi.GROUP.at(words.get(0))));
+        ApiCommands.show(
+                call,
+                read(call, words.isEmpty() ? RuleApi.GROUPS : RuleApi.GROUP.at(words.get(0))));
     }
 
     private static Response read(Invocation call, Route<?> route) {
@@ -95,7 +98,10 @@ final class RuleGroups {
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(
                 call.flag("--regexp") ? matcher(call.argument(0)) : call.argument(0)::equals);
-        Request request = new Request("delete the rule group", RuleApi.DELETE_BUNDLE.at(call.argument(0)).query(query));
+        Request request =
+                new Request(
+                        "delete the rule group",
+                        RuleApi.DELETE_BUNDLE.at(call.argument(0)).query(query));
         String warning = what + call.argument(0) + " will be deleted with all its rules";
         changes.show(WriteResults.raw(changes.send(request, warning, call.argument(0))));
     }
@@ -162,7 +168,7 @@ final class RuleGroups {
     }
 
     private static void get(Invocation call) {
-        
+
         write(call, PlacementRules.fileOr(call, "--out", ""), RuleApi.BUNDLE.at(call.argument(0)));
     }
 
@@ -191,11 +197,14 @@ final class RuleGroups {
         RuleChanges changes = new RuleChanges(call);
         changes.deleteGroups(group::equals);
         changes.addBundle(bundle);
-        
+
         changes.show(
                 WriteResults.raw(
                         changes.send(
-                                new Request("save the rule bundle", RuleApi.SET_BUNDLE.at(group), file.text()))));
+                                new Request(
+                                        "save the rule bundle",
+                                        RuleApi.SET_BUNDLE.at(group),
+                                        file.text()))));
     }
 
     private static void save(Invocation call) {
@@ -210,7 +219,6 @@ final class RuleGroups {
         Route<?> route = RuleApi.SET_BUNDLES.query(partial ? "partial=true" : "");
         changes.show(
                 WriteResults.raw(
-                        changes.send(
-                                new Request("save the rule bundles", route, file.text()))));
+                        changes.send(new Request("save the rule bundles", route, file.text()))));
     }
 }

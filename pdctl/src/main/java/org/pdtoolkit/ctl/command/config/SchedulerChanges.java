@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
@@ -17,7 +17,6 @@ import org.pdtoolkit.units.Located;
 
 /** Validates the schedulers in a settings file, and plans which to add, configure and remove. */
 final class SchedulerChanges {
-
 
     private final SettingsFile file;
     private final LiveSettings live;
@@ -75,7 +74,12 @@ final class SchedulerChanges {
             remove(name, entry);
         } else if (Boolean.TRUE.equals(wanted) && !running) {
             Change change = new Change("scheduler " + name, null, Map.of(), entry);
-            plan.post(Stage.START_SCHEDULERS, SchedulingApi.ADD_SCHEDULER, Map.of("name", name), List.of(change), true);
+            plan.post(
+                    Stage.START_SCHEDULERS,
+                    SchedulingApi.ADD_SCHEDULER,
+                    Map.of("name", name),
+                    List.of(change),
+                    true);
         }
         if (configured) {
             configure(name, file.fields(entry, name, current.keySet()), current, running);

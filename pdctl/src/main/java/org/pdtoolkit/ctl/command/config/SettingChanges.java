@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
@@ -278,7 +279,8 @@ final class SettingChanges {
     }
 
     /** Changes the settings of a section in one request, because some constrain each other. */
-    private void planSection(Stage stage, String section, Route<?> endpoint, Predicate<String> due) {
+    private void planSection(
+            Stage stage, String section, Route<?> endpoint, Predicate<String> due) {
         List<String> paths =
                 changed.stream()
                         .filter(path -> path.startsWith(section + "."))
@@ -314,8 +316,13 @@ final class SettingChanges {
                         add ? null : Map.of(),
                         add ? Map.of() : null,
                         sources.get(path));
-        
-        plan.post(Stage.DEPENDENT_SETTINGS, ConfigApi.SET_LABEL_PROPERTY, body, List.of(change), true);
+
+        plan.post(
+                Stage.DEPENDENT_SETTINGS,
+                ConfigApi.SET_LABEL_PROPERTY,
+                body,
+                List.of(change),
+                true);
     }
 
     private Object encoded(String path) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -124,11 +125,7 @@ final class SettingsPlan {
     }
 
     private void add(
-            Stage stage,
-            Route<?> route,
-            String body,
-            List<Change> changes,
-            boolean independent) {
+            Stage stage, Route<?> route, String body, List<Change> changes, boolean independent) {
         if (!changes.isEmpty()) {
             String more = changes.size() == 1 ? "" : " and " + (changes.size() - 1) + " more";
             String what = "change " + changes.get(0).effect().name() + more;

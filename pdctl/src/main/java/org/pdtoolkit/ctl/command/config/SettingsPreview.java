@@ -2,7 +2,7 @@ package org.pdtoolkit.ctl.command.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -76,7 +76,8 @@ final class SettingsPreview {
 
     /** Returns whether a step decides where peers belong, or how fast they get there. */
     private static boolean isChained(Step step) {
-        return step.request().is(ConfigApi.SET) || step.request().is(ConfigApi.SET_SCHEDULE)
+        return step.request().is(ConfigApi.SET)
+                || step.request().is(ConfigApi.SET_SCHEDULE)
                 || (step.stage().compareTo(Stage.STORE_LIMITS) >= 0
                         && step.stage().compareTo(Stage.REMOVE_LABELS) <= 0);
     }

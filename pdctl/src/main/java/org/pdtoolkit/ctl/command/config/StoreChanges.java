@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.command.config.LiveSettings.Store;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
@@ -22,7 +23,6 @@ final class StoreChanges {
     static final String LABEL_VALUE = "[-A-Za-z0-9_./]*";
     static final String ADDRESS = "address";
     static final String LABELS = "labels";
-
 
     private static final List<String> KEYS =
             List.of(
@@ -127,7 +127,8 @@ final class StoreChanges {
             body.put("region", region.effect().after());
             changes.add(region);
         }
-        plan.post(Stage.DEPENDENT_SETTINGS, StoreApi.SET_WEIGHT.at(store.id()), body, changes, true);
+        plan.post(
+                Stage.DEPENDENT_SETTINGS, StoreApi.SET_WEIGHT.at(store.id()), body, changes, true);
     }
 
     /** Finds a store by its id or address. The ids of another cluster mean nothing here. */
@@ -259,8 +260,13 @@ final class StoreChanges {
         Map<String, Object> body = new TreeMap<>();
         body.put("type", key.replace("-limit", ""));
         body.put("rate", change.effect().after());
-        
-        plan.post(Stage.STORE_LIMITS, StoreApi.SET_LIMIT.at(store.id()), body, List.of(change), settable);
+
+        plan.post(
+                Stage.STORE_LIMITS,
+                StoreApi.SET_LIMIT.at(store.id()),
+                body,
+                List.of(change),
+                settable);
     }
 
     /** Returns the change of a limit or weight, or null if there is none. */

@@ -3,14 +3,13 @@ package org.pdtoolkit.ctl.command.config;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -108,7 +107,8 @@ final class TemporaryCommands {
     private static void list(Invocation call) {
         List<Item> items = new ArrayList<>();
         settings(call)
-                .forEach(one -> items.add(new Item("setting", one.key(), one.value(), one.expires())));
+                .forEach(one ->
+                        items.add(new Item("setting", one.key(), one.value(), one.expires())));
         for (SchedulingPause pause : pauses(call)) {
             String value = pause.kind() == SchedulingPause.Kind.LABEL ? "schedule=deny" : "paused";
             String kind = pause.kind().name().toLowerCase(Locale.ROOT);
@@ -119,11 +119,11 @@ final class TemporaryCommands {
     }
 
     /** One temporary value or pause. The time is empty if the server does not report it. */
-private record Item(String kind, String name, String value, String expires) {
-Item(String kind, String name, String value, Instant expires) {
-this(kind, name, value, expires == null ? "" : Times.utc(expires));
-}
-}
+    private record Item(String kind, String name, String value, String expires) {
+        Item(String kind, String name, String value, Instant expires) {
+            this(kind, name, value, expires == null ? "" : Times.utc(expires));
+        }
+    }
 
     private static Table table(List<Item> items, Instant now) {
         if (items.isEmpty()) {
@@ -159,9 +159,12 @@ this(kind, name, value, expires == null ? "" : Times.utc(expires));
             }
         }
         if (!values.isEmpty()) {
-            
+
             requests.add(
-                    new Request("delete the temporary values", ConfigApi.SET.query("ttlSecond=0"), Json.compact(values)));
+                    new Request(
+                            "delete the temporary values",
+                            ConfigApi.SET.query("ttlSecond=0"),
+                            Json.compact(values)));
         }
         for (SchedulingPause pause : pauses(call)) {
             if (chosen.test(pause.name())) {

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.debug;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode.BundleUse;
 import org.pdtoolkit.ctl.cli.Invocation;

@@ -28,8 +28,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.MemberCertificates;
-import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
@@ -144,9 +142,9 @@ final class MemberCollector {
         record("elections", get(API + "members/elections"));
         if (!pdServer) {
             record("internal errors", get(API + "admin/failures"));
-            record("Raft state", get(MemberRaft.PATH));
+            record("Raft state", get(RaftApi.STATE.path()));
             record("peer connections", get(API + "admin/peers"));
-            record("certificates", get(MemberCertificates.PATH));
+            record("certificates", get(CertificateApi.CERTIFICATES.path()));
         }
         record("audit log", get(API + "audit?serializable=true&limit=" + Integer.MAX_VALUE));
         attempt("events", this::events);

@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,6 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -20,7 +21,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Metrics;
@@ -211,26 +211,26 @@ final class ClusterView {
 
     /** Returns the response of an endpoint under {@link #API}, which is requested only once. */
     @SuppressWarnings("unchecked")
-<T> T cached(String what, Route<T> route) {
-return (T) responses.computeIfAbsent(route.path(), unseen -> get(what, route));
-}
+    <T> T cached(String what, Route<T> route) {
+        return (T) responses.computeIfAbsent(route.path(), unseen -> get(what, route));
+    }
 
     /** Requests an endpoint under {@link #API} from the leader. */
     <T> T get(String what, Route<T> route) {
-return client.get("get " + what, route);
-}
+        return client.get("get " + what, route);
+    }
 
     /** Like {@link #get}, but returns empty if the server lacks the endpoint or the object. */
-<T> Optional<T> find(String what, Route<T> route) {
-try {
-return Optional.of(get(what, route));
-} catch (CtlException e) {
-if (e.isMissing()) {
-return Optional.empty();
-}
-throw e;
-}
-}
+    <T> Optional<T> find(String what, Route<T> route) {
+        try {
+            return Optional.of(get(what, route));
+        } catch (CtlException e) {
+            if (e.isMissing()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
 
     /** Returns the stores in maintenance, by id. */
     Map<Long, StoreMaintenance.Entry> storesInMaintenance() {

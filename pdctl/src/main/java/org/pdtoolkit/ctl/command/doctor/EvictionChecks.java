@@ -1,15 +1,16 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.SchedulingApi.SchedulerConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.SchedulerConfig;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
@@ -106,9 +107,10 @@ final class EvictionChecks {
         return state.map(LeaderEvictions::typed).orElse(null);
     }
 
-    private static List<Long> ids(SchedulerConfig config, Function<SchedulerConfig, List<Long>> field) {
-return Optional.ofNullable(config).map(field).orElse(List.of());
-}
+    private static List<Long> ids(
+            SchedulerConfig config, Function<SchedulerConfig, List<Long>> field) {
+        return Optional.ofNullable(config).map(field).orElse(List.of());
+    }
 
     private long slowScore(long id) {
         return stores.get(id).status().slowScore();
@@ -127,7 +129,9 @@ return Optional.ofNullable(config).map(field).orElse(List.of());
     }
 
     private void pinned(String scheduler, String effect, Set<Long> reported) {
-        for (long id : ids(config(scheduler), SchedulerConfig::rangeStores)) { String store = Long.toUnsignedString(id); if (!reported.contains(id)) {
+        for (long id : ids(config(scheduler), SchedulerConfig::rangeStores)) {
+            String store = Long.toUnsignedString(id);
+            if (!reported.contains(id)) {
                 report.warning(
                         CHECK,
                         scheduler + " " + effect + store,
@@ -163,8 +167,22 @@ return Optional.ofNullable(config).map(field).orElse(List.of());
                         List.of(
                                 commands.pdctl("scheduler remove", SLOW_STORE),
                                 commands.pdctl("scheduler add", SLOW_STORE)));
-        SchedulerConfig settings = new SchedulerConfig(null, null, List.of(), null, null, seconds, config.batch(), config.enableNetworkSlowStore());
-Json.fields(Json.tree(settings)).forEach((setting, value) -> reset.add(commands.pdctl("scheduler config " + SLOW_STORE + " set " + setting, value.toString())));
+        SchedulerConfig settings =
+                new SchedulerConfig(
+                        null,
+                        null,
+                        List.of(),
+                        null,
+                        null,
+                        seconds,
+                        config.batch(),
+                        config.enableNetworkSlowStore());
+        Json.fields(Json.tree(settings))
+                .forEach((setting, value) ->
+                        reset.add(
+                                commands.pdctl(
+                                        "scheduler config " + SLOW_STORE + " set " + setting,
+                                        value.toString())));
         evicted(
                 SLOW_STORE,
                 id,

@@ -1,15 +1,16 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.AdminApi.InvalidRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.AdminApi.InvalidRecord;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 
 /** Checks each member for internal errors, invalid stored records and a failing log. */
@@ -55,7 +56,8 @@ final class FailureChecks {
                 AdminApi.Failures failures = entry.getValue().value();
                 invalidRecords(failures.invalidRecords());
                 internalErrors(entry.getKey().name(), failures.internalErrors());
-                Optional.ofNullable(failures.log()).ifPresent(log -> log(entry.getKey().name(), log));
+                Optional.ofNullable(failures.log())
+                        .ifPresent(log -> log(entry.getKey().name(), log));
             } else if (!failure.isMissing()) {
                 report.notChecked(ERRORS, failure);
                 report.blockedBy(ERRORS, DEPENDENTS);
@@ -92,7 +94,9 @@ final class FailureChecks {
             boolean deletable = record.deletable();
             report.add(
                     RECORDS,
-                    record.blocksScheduling() ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
+                    record.blocksScheduling()
+                            ? CheckReport.Verdict.FAILED
+                            : CheckReport.Verdict.WARNING,
                     record.blocksScheduling() ? "scheduling is stopped by " + finding : finding,
                     deletable
                             ? "rewrite the record through its API, or delete it"
@@ -107,21 +111,17 @@ final class FailureChecks {
         }
     }
 
-
-
     private void log(String member, AdminApi.LogState log) {
         List<String> findings = new ArrayList<>();
         long blockedMillis = log.blockedMs();
         if (blockedMillis > LOG_BLOCKED_MILLIS_MAX) {
             findings.add("a write to the log has been blocked for " + blockedMillis / 1_000 + " s");
         }
-        Instant time = log.lastDropTime(); if (time != null && isRecent(time)) {
+        Instant time = log.lastDropTime();
+        if (time != null && isRecent(time)) {
             findings.add(
                     "%s log lines were dropped, including %s audit records, the last at %s"
-                            .formatted(
-                                    log.droppedLines(),
-                                    log.droppedAuditRecords(),
-                                    time));
+                            .formatted(log.droppedLines(), log.droppedAuditRecords(), time));
         }
         if (!findings.isEmpty()) {
             report.warning(

@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
@@ -49,7 +49,8 @@ final class FutureTimestampChecks {
      * @param points the GC safe points by keyspace id, for a server that cannot list the values
      */
     void run(Map<Long, Long> points) {
-        GcApi.FutureValues listing = cluster.find("the values ahead of the TSO", GcApi.FUTURE_TIMESTAMPS).orElse(null);
+        GcApi.FutureValues listing =
+                cluster.find("the values ahead of the TSO", GcApi.FUTURE_TIMESTAMPS).orElse(null);
         if (listing == null) {
             compareWithMetrics(points);
         } else if (!listing.values().isEmpty()) {
@@ -66,8 +67,7 @@ final class FutureTimestampChecks {
         if (values.size() > NAMED_MAX) {
             finding += "; and " + Words.count(values.size() - NAMED_MAX, "more value");
         }
-        boolean gc =
-                values.stream().anyMatch(value -> value.kind().equals(GC_SAFE_POINT));
+        boolean gc = values.stream().anyMatch(value -> value.kind().equals(GC_SAFE_POINT));
         report.failed(
                 GcChecks.CHECK,
                 finding,
@@ -117,7 +117,8 @@ final class FutureTimestampChecks {
                                     + " etcdctl; do not move the timestamps that far"
                             : "stop the writes, and move the timestamps past "
                                     + Times.utc(point)
-                                    + " with " + AdminApi.RESET_TS);
+                                    + " with "
+                                    + AdminApi.RESET_TS);
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.GcApi.SafePoints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.GcApi.SafePoints;
+import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.model.GcStates;
-import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.GcHolders;
@@ -134,11 +135,12 @@ final class GcChecks {
     private void unified(SafePoints unified, long point, boolean globallyHeld) {
         boolean held = globallyHeld;
         List<ServiceSafePoint> services = new ArrayList<>(unified.serviceGcSafePoints());
-        services.removeIf(one -> one.id().equals(SafePoints.WORKER) || one.ttlSeconds(now) <= 0);
-        services.sort(Comparator.comparing(one -> Times.ofTso(one.ts())));
+        services.removeIf(
+                one -> one.serviceId().equals(SafePoints.WORKER) || one.ttlSeconds(now) <= 0);
+        services.sort(Comparator.comparing(one -> Times.ofTso(one.safePoint())));
         for (ServiceSafePoint service : services) {
-            String id = service.id();
-            long ts = service.ts();
+            String id = service.serviceId();
+            long ts = service.safePoint();
             long ttl = service.ttlSeconds(now);
             if (!isAbandoned(service, services) && warnOfDeadline(id, ts, ttl, point)) {
                 held = true;
@@ -172,10 +174,10 @@ final class GcChecks {
      * TicdcChecks}.
      */
     private static boolean isAbandoned(ServiceSafePoint service, List<ServiceSafePoint> services) {
-        String ticdc = GcHolders.ticdcCluster(service.id());
+        String ticdc = GcHolders.ticdcCluster(service.serviceId());
         return !ticdc.isEmpty()
                 && services.stream()
-                        .filter(other -> GcHolders.ticdcCluster(other.id()).equals(ticdc))
+                        .filter(other -> GcHolders.ticdcCluster(other.serviceId()).equals(ticdc))
                         .anyMatch(other -> other.expiredAt() > service.expiredAt());
     }
 

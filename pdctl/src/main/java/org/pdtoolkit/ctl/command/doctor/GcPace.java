@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.pdtoolkit.ctl.model.Fields;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.ctl.text.Times;
 
 /**
@@ -58,18 +58,14 @@ final class GcPace {
             return false;
         }
         Instant at = Instant.ofEpochMilli(advance.advancedAtMs());
-        Duration step =
-                Duration.between(
-                        Times.ofTso(previous),
-                        Times.ofTso(advance.safePoint()));
+        Duration step = Duration.between(Times.ofTso(previous), Times.ofTso(advance.safePoint()));
         // A new leader has not seen the previous round, so it assumes a normal pace.
         Duration interval =
                 advance.previousAdvancedAtMs() == 0
                         ? step
-                        : Duration.between(Instant.ofEpochMilli(advance.previousAdvancedAtMs()), at);
+                        : Duration.between(
+                                Instant.ofEpochMilli(advance.previousAdvancedAtMs()), at);
         Duration wait = Collections.min(List.of(WAIT_MIN.plus(interval.multipliedBy(2)), WAIT_MAX));
         return step.multipliedBy(2).compareTo(interval) >= 0 && now.isBefore(at.plus(wait));
     }
-
-
 }

@@ -2,9 +2,8 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import java.time.Instant;
 import java.util.List;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 
 /** Checks for the maintenance lock and the restore markers, which a failed tool leaves behind. */
 final class MarkerChecks {
@@ -21,7 +20,10 @@ final class MarkerChecks {
     }
 
     void run() {
-        for (AdminApi.Task task : cluster.client().find("get the maintenance task", AdminApi.TASKS).orElse(List.of())) {
+        for (AdminApi.Task task :
+                cluster.client()
+                        .find("get the maintenance task", AdminApi.TASKS)
+                        .orElse(List.of())) {
             String type = task.type();
             String id = task.id();
             Instant since = Instant.ofEpochSecond(task.startTimestamp());
@@ -42,10 +44,10 @@ final class MarkerChecks {
         report.okIfSilent(CHECK, "no maintenance task or restore is in progress");
     }
 
-
-
     private void marker(String name, String effect) {
-        if (cluster.find("the marker " + name, AdminApi.MARKER.at(name)).filter(AdminApi.Marker::marked).isPresent()) {
+        if (cluster.find("the marker " + name, AdminApi.MARKER.at(name))
+                .filter(AdminApi.Marker::marked)
+                .isPresent()) {
             report.warning(
                     CHECK,
                     "the marker " + name + " is set: " + effect,

@@ -1,14 +1,14 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.RaftApi;
-import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.client.TransportFailure;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.HistoryGroup;
 import org.pdtoolkit.ctl.model.MemberIdentity;
-import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.ServerProgram;
@@ -316,8 +315,8 @@ final class MembershipChecks {
     private Set<String> waitingMembers() {
         RaftApi.Succession succession =
                 states.raftLeader()
-                        .map(leader -> MemberRaft.read(cluster.connection(), states, leader))
-                        .map(MemberRaft::succession)
+                        .map(leader -> leader.withRaft(cluster.connection()).raft())
+                        .map(RaftApi.RaftState::succession)
                         .orElse(null);
         Set<String> waiting = new HashSet<>();
         if (succession == null) {
@@ -342,8 +341,8 @@ final class MembershipChecks {
     private void versions() {
         Set<String> versions = new TreeSet<>();
         for (MemberApi.Member member : cluster.members().members()) {
-            if (!member.name().isEmpty() && !member.version().isEmpty()) {
-                versions.add(member.version());
+            if (!member.name().isEmpty() && !member.binaryVersion().isEmpty()) {
+                versions.add(member.binaryVersion());
             }
         }
         if (versions.size() > 1) {

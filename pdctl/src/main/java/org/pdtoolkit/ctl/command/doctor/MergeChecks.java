@@ -1,13 +1,13 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.SchedulingApi.Finding;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.schedule.option.Setting;
 
 /** Explains why many empty regions are not merged. Warns only if a setting is the cause. */
@@ -39,7 +39,8 @@ final class MergeChecks {
         }
         List<Long> ids = empty.ids();
         for (int i = 0; i < ids.size(); i += Math.max(1, ids.size() / EXPLAINED)) {
-            cluster.find("the explanation of a region", SchedulingApi.EXPLAIN_REGION.at(ids.get(i))).ifPresent(this::add);
+            cluster.find("the explanation of a region", SchedulingApi.EXPLAIN_REGION.at(ids.get(i)))
+                    .ifPresent(this::add);
         }
         if (settings.isEmpty() && reasons.isEmpty()) {
             addSettings();
@@ -67,8 +68,7 @@ final class MergeChecks {
     private void add(List<Finding> findings) {
         List<Finding> lasting =
                 findings.stream()
-                        .filter(one ->
-                                List.of("no-merge", "halted").contains(one.cause()))
+                        .filter(one -> List.of("no-merge", "halted").contains(one.cause()))
                         .toList();
         for (Finding finding : lasting) {
             String step = finding.nextStep();
@@ -91,19 +91,21 @@ final class MergeChecks {
     /** Judges by the settings, because pd-server does not explain regions. */
     private void addSettings() {
         ConfigApi.Schedule schedule = cluster.schedule();
-addIfOff(Setting.MERGE_SCHEDULE_LIMIT, schedule.mergeScheduleLimit());
-addIfOff(Setting.MAX_MERGE_REGION_SIZE, schedule.maxMergeRegionSize());
-addIfOff(Setting.ENABLE_CROSS_TABLE_MERGE, schedule.enableCrossTableMerge());
+        addIfOff(Setting.MERGE_SCHEDULE_LIMIT, schedule.mergeScheduleLimit());
+        addIfOff(Setting.MAX_MERGE_REGION_SIZE, schedule.maxMergeRegionSize());
+        addIfOff(Setting.ENABLE_CROSS_TABLE_MERGE, schedule.enableCrossTableMerge());
         reasons.add(
                 "PD merges them after split-merge-interval ("
                         + cluster.schedule().splitMergeInterval()
                         + "), except across the boundaries of placement and label rules");
     }
 
-private void addIfOff(Setting setting, Object value) {
-String name = setting.path().substring(setting.path().indexOf('.') + 1);
-if (value.equals(0L) || value.equals(false)) {
-settings.add(name + " is " + value, "pdctl config set " + name + " " + setting.defaultValue());
-}
-}
+    private void addIfOff(Setting setting, Object value) {
+        String name = setting.path().substring(setting.path().indexOf('.') + 1);
+        if (value.equals(0L) || value.equals(false)) {
+            settings.add(
+                    name + " is " + value,
+                    "pdctl config set " + name + " " + setting.defaultValue());
+        }
+    }
 }

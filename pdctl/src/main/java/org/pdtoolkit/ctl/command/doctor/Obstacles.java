@@ -1,13 +1,11 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.SchedulingApi.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 
 /**
  * The blocking findings in responses of the explain endpoints: conditions that last until an

@@ -1,9 +1,8 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.List;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -28,11 +27,10 @@ final class RecoveryChecks {
      */
     void run() {
         GcApi.Hold hold = cluster.find("the hold of the GC safe point", GcApi.HOLD).orElse(null);
-if (hold == null || hold.keyspaces() == null) {
-return;
-}
-        List<String> keyspaces =
-                hold.keyspaces().stream().map(String::valueOf).toList();
+        if (hold == null || hold.keyspaces() == null) {
+            return;
+        }
+        List<String> keyspaces = hold.keyspaces().stream().map(String::valueOf).toList();
         if (keyspaces.contains(Long.toString(GcStates.NO_KEYSPACE))) {
             report.warning(
                     CHECK,

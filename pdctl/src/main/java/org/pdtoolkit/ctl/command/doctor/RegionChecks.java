@@ -1,15 +1,15 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Metrics;
 import org.pdtoolkit.ctl.model.RegionLists;
@@ -199,8 +199,9 @@ final class RegionChecks {
         for (long region : quorum.lost() > 0 ? List.<Long>of() : examples) {
             obstacles.addAll(
                     cluster.find(
-                            "the explanation of a region",
-                            SchedulingApi.EXPLAIN_REGION.at(region)).orElse(List.of()));
+                                    "the explanation of a region",
+                                    SchedulingApi.EXPLAIN_REGION.at(region))
+                            .orElse(List.of()));
         }
         int live = stores.tikvIn(StoreLiveness.State.LIVE).size();
         if (!obstacles.isEmpty()) {
@@ -361,7 +362,11 @@ final class RegionChecks {
                             + ", so new regions and peers may repeat ids",
                     "raise the allocator at once, well above "
                             + highest
-                            + ": " + AdminApi.SET_MARKER.at("snapshot-recovering") + ", " + AdminApi.SET_BASE_ID + " with {\"id\":\"N\"}, and DELETE the marker");
+                            + ": "
+                            + AdminApi.SET_MARKER.at("snapshot-recovering")
+                            + ", "
+                            + AdminApi.SET_BASE_ID
+                            + " with {\"id\":\"N\"}, and DELETE the marker");
         } else {
             report.ok(IDS, "new ids are above those of the stores and the newest regions");
         }
@@ -378,7 +383,12 @@ final class RegionChecks {
         }
         List<Long> ids = new ArrayList<>();
         for (String measure : List.of("version", "confver")) {
-            String body = cluster.client().call("get the newest regions", RegionApi.TOP.at(measure).query("limit=64")).body();
+            String body =
+                    cluster.client()
+                            .call(
+                                    "get the newest regions",
+                                    RegionApi.TOP.at(measure).query("limit=64"))
+                            .body();
             for (Region region : RegionScan.list(body)) {
                 ids.add(region.id());
                 region.peers().forEach(peer -> ids.add(peer.id()));

@@ -1,16 +1,12 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Fields;
 
 /**
  * The start of a region list. The rest, which may be hundreds of megabytes, is not read.
@@ -31,13 +27,22 @@ record RegionSample(long count, List<Long> ids) {
 
     static RegionSample read(PdClient client, String check, int idsMax) {
         RegionSample[] sample = new RegionSample[1];
-        client.read("check the regions", RegionApi.CHECK.at(check), body -> sample[0] = parse(body, idsMax));
+        client.read(
+                "check the regions",
+                RegionApi.CHECK.at(check),
+                body -> sample[0] = parse(body, idsMax));
         return sample[0];
     }
 
     private static RegionSample parse(InputStream body, int idsMax) throws IOException {
-List<Long> ids = new ArrayList<>();
-long count = RegionApi.stream(body, in -> ids.add(ApiJson.read(RegionApi.RegionInfo.class, in).id()) && ids.size() < idsMax).count();
-return new RegionSample(count, ids);
-}
+        List<Long> ids = new ArrayList<>();
+        long count =
+                RegionApi.stream(
+                                body,
+                                in ->
+                                        ids.add(ApiJson.read(RegionApi.RegionInfo.class, in).id())
+                                                && ids.size() < idsMax)
+                        .count();
+        return new RegionSample(count, ids);
+    }
 }

@@ -1,16 +1,15 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.ScaleOut;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderRejection;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingPause;
@@ -71,7 +70,8 @@ final class SchedulingChecks {
                                             + table
                                             + " in SQL (ALTER TABLE ... ATTRIBUTES)")
                             .orElse(
-                                    "delete the rule with " + RuleApi.DELETE_LABEL_RULE.at(pause.name())));
+                                    "delete the rule with "
+                                            + RuleApi.DELETE_LABEL_RULE.at(pause.name())));
         }
         report.okIfSilent(CHECK, "nothing is halted, paused or limited to 0");
         if (scaleOut != null && !balancingBlocked && !recovering) {
@@ -89,11 +89,12 @@ final class SchedulingChecks {
             return null;
         }
         long empty = StoreBalance.emptyRegions(cluster.client());
-        Object limits = cluster.schedule().limitsRates() ? cluster.cached("the store limits", StoreApi.LIMITS) : null;
+        Map<String, StoreApi.Limit> limits =
+                cluster.schedule().limitsRates()
+                        ? cluster.cached("the store limits", StoreApi.LIMITS)
+                        : null;
         return balance.unfinished(empty) ? new ScaleOut(balance.shares(empty), limits) : null;
     }
-
-
 
     /** Reports a block. {@code remedy} is the step if the block does not expire. */
     private void warn(SchedulingBlock block, String remedy) {
@@ -114,8 +115,9 @@ final class SchedulingChecks {
     }
 
     private boolean unsafeRecovery() {
-        List<AdminApi.RecoveryStage> stages = cluster.find("the state of unsafe recovery", AdminApi.RECOVERY).orElse(List.of());
-String last = stages.isEmpty() ? "" : stages.getLast().info();
+        List<AdminApi.RecoveryStage> stages =
+                cluster.find("the state of unsafe recovery", AdminApi.RECOVERY).orElse(List.of());
+        String last = stages.isEmpty() ? "" : stages.getLast().info();
         boolean running = last.startsWith("Unsafe recovery enters");
         if (running) {
             report.warning(
@@ -130,10 +132,13 @@ String last = stages.isEmpty() ? "" : stages.getLast().info();
     private void storeLimits(String type) {
         List<Long> unlimited = new ArrayList<>();
         List<Long> tiny = new ArrayList<>();
-        cluster.cached("the store limits", StoreApi.LIMITS).forEach((store, limit) -> {
-                double rate = limit.rate(type);
-                if (rate < RATE_MIN) {
-                    (rate == 0 ? unlimited : tiny).add(Long.parseUnsignedLong(store)); } });
+        cluster.cached("the store limits", StoreApi.LIMITS)
+                .forEach((store, limit) -> {
+                    double rate = limit.rate(type);
+                    if (rate < RATE_MIN) {
+                        (rate == 0 ? unlimited : tiny).add(Long.parseUnsignedLong(store));
+                    }
+                });
         storeLimit(type, unlimited, "is 0, which PD reads as no limit at all");
         storeLimit(type, tiny, "is below 1 per minute, which all but stops repairs and drains");
     }
@@ -162,7 +167,9 @@ String last = stages.isEmpty() ? "" : stages.getLast().info();
         List<String> names = cluster.cached("the schedulers", SchedulingApi.SCHEDULERS);
         SchedulingBlock.missingSchedulers(names).forEach(block -> warn(block, "add the scheduler"));
         if (!names.contains(LeaderRejection.SCHEDULER)
-                && cluster.find("the settings", ConfigApi.ALL).filter(LeaderRejection::isSet).isPresent()) {
+                && cluster.find("the settings", ConfigApi.ALL)
+                        .filter(LeaderRejection::isSet)
+                        .isPresent()) {
             report.warning(
                     CHECK,
                     LeaderRejection.WITHOUT_SCHEDULER,

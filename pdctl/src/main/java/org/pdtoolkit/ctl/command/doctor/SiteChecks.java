@@ -7,7 +7,6 @@ import java.util.function.LongFunction;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
-import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;

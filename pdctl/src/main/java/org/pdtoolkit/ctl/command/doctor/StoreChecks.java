@@ -1,15 +1,15 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.SchedulingApi.Finding;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RefusedStore;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreLiveness.State;
@@ -26,7 +26,6 @@ final class StoreChecks {
     private static final String GC = "gc";
     static final String SPACE = "space";
     private static final String SCALE_IN = "scale-in";
-
 
     /** More silent stores than this get one step together, instead of a command each. */
     private static final int DELETIONS_MAX = 5;
@@ -86,7 +85,11 @@ final class StoreChecks {
     }
 
     private void unregistered() {
-        cluster.find("the stores", UnregisteredStores.ROUTE).map(UnregisteredStores::of).filter(unregistered -> !unregistered.ids().isEmpty()).ifPresent(found -> report.failed(STORES, found.finding(), UnregisteredStores.RESTART));
+        cluster.find("the stores", UnregisteredStores.ROUTE)
+                .map(UnregisteredStores::of)
+                .filter(unregistered -> !unregistered.ids().isEmpty())
+                .ifPresent(found ->
+                        report.failed(STORES, found.finding(), UnregisteredStores.RESTART));
     }
 
     private void gcHold() {
@@ -94,8 +97,7 @@ final class StoreChecks {
         if (hold == null || !hold.held()) {
             return;
         }
-        List<Long> running =
-                Objects.requireNonNullElse(hold.storesNotRestarted(), List.of());
+        List<Long> running = Objects.requireNonNullElse(hold.storesNotRestarted(), List.of());
         report.warning(
                 GC,
                 "PD has withheld the GC safe point from the stores since its recovery at "
@@ -222,8 +224,7 @@ final class StoreChecks {
     }
 
     private void space() {
-        double ratio =
-                cluster.schedule().lowSpaceRatio();
+        double ratio = cluster.schedule().lowSpaceRatio();
         List<Long> low = new ArrayList<>();
         List<Long> full = new ArrayList<>();
         double most = -1;
@@ -268,7 +269,9 @@ final class StoreChecks {
     private void removal(long id) {
         String name = Long.toUnsignedString(id);
         String left = Words.count(stores.get(id).regionCount(), "region") + " left";
-        List<Finding> explanation = cluster.find("the explanation of a store", SchedulingApi.EXPLAIN_STORE.at(id)).orElse(List.of());
+        List<Finding> explanation =
+                cluster.find("the explanation of a store", SchedulingApi.EXPLAIN_STORE.at(id))
+                        .orElse(List.of());
         Obstacles obstacles = new Obstacles();
         obstacles.addAll(explanation);
         List<String> causes = explanation.stream().map(Finding::cause).toList();
@@ -300,6 +303,8 @@ final class StoreChecks {
 
     /** Asks an original PD, which does not explain stores, whether the removal advances. */
     private boolean hasSpeed(String store) {
-        return cluster.find("the progress", StoreApi.PROGRESS.query("id=" + store)).filter(progress -> progress.currentSpeed() > 0).isPresent();
+        return cluster.find("the progress", StoreApi.PROGRESS.query("id=" + store))
+                .filter(progress -> progress.currentSpeed() > 0)
+                .isPresent();
     }
 }

@@ -1,10 +1,10 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.List;
+import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /**
@@ -28,7 +28,7 @@ final class TicdcChecks {
         List<String> ids =
                 services.stream()
                         .filter(service -> service.ttlSeconds(cluster.connection().now()) > 0)
-                        .map(ServiceSafePoint::id)
+                        .map(ServiceSafePoint::serviceId)
                         .filter(id -> !GcHolders.ticdcCluster(id).isEmpty())
                         .toList();
         if (ids.isEmpty()) {

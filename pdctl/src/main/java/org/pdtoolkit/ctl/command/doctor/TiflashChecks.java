@@ -1,14 +1,13 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.List;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionRepairs;
 import org.pdtoolkit.ctl.model.RegionScan;
-import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.schedule.outage.TiflashLosses;
@@ -28,10 +27,17 @@ final class TiflashChecks {
                         .toList();
         List<Long> dead = all.stream().filter(id -> stores.dead(id) || stores.stopped(id)).toList();
 
-        Route<List<RuleApi.PlacementRule>> route = cluster.connection().isOffline() ? RuleApi.RULES : RuleApi.RULES_OF_GROUP.at("tiflash");
+        Route<List<RuleApi.PlacementRule>> route =
+                cluster.connection().isOffline()
+                        ? RuleApi.RULES
+                        : RuleApi.RULES_OF_GROUP.at("tiflash");
         boolean ruled = cluster.replication().enablePlacementRules();
         List<Rule> rules =
-                ruled ? cluster.find("the placement rules", route).orElse(List.of()).stream().map(rule -> rule.input().stored()).toList() : List.of();
+                ruled
+                        ? cluster.find("the placement rules", route).orElse(List.of()).stream()
+                                .map(rule -> rule.input().stored())
+                                .toList()
+                        : List.of();
         TiflashLosses losses = new TiflashLosses(rules, all, dead);
         RegionScan.onStores(cluster.client(), losses.storesToScan(), losses::add);
         if (!losses.tables().isEmpty()) {

@@ -6,11 +6,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.ClusterTolerance;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.model.StoreLiveness;
@@ -189,8 +187,7 @@ final class ToleranceChecks {
     private Set<String> isolatingLabels() {
         Set<String> keys = new TreeSet<>(locationLabels());
         for (RuleApi.PlacementRule rule : rules()) {
-            rule.locationLabels()
-                    .forEach(key -> keys.add(lower(key)));
+            rule.locationLabels().forEach(key -> keys.add(lower(key)));
         }
         return keys;
     }
@@ -198,17 +195,14 @@ final class ToleranceChecks {
     private Set<String> constrainedLabels() {
         Set<String> keys = new TreeSet<>();
         for (RuleApi.PlacementRule rule : rules()) {
-            rule.labelConstraints()
-                    .forEach(c -> keys.add(lower(c.key())));
+            rule.labelConstraints().forEach(c -> keys.add(lower(c.key())));
         }
         return keys;
     }
 
     private List<RuleApi.PlacementRule> rules() {
         boolean enabled = cluster.replication().enablePlacementRules();
-        return enabled
-                ? cluster.cached("the placement rules", RuleApi.RULES)
-                : List.of();
+        return enabled ? cluster.cached("the placement rules", RuleApi.RULES) : List.of();
     }
 
     private static String lower(String text) {

@@ -1,18 +1,16 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import org.pdtoolkit.api.RaftApi.Peers;
-import org.pdtoolkit.api.RaftApi.FailingCalls;
-import org.pdtoolkit.api.RaftApi;
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.FailingCalls;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
 
 /**
@@ -36,7 +34,11 @@ final class UrlChecks {
 
     void run() {
         peerUrls();
-        cluster.askEach(FailingCalls::read).forEach(this::failingCalls);
+        cluster.askEach(client ->
+                        client.getIfServed("get the failing calls", RaftApi.IDENTITY)
+                                .map(RaftApi.Identity::failingCalls)
+                                .orElse(List.of()))
+                .forEach(this::failingCalls);
         if (cluster.hasLeader()) {
             clientUrls();
         }
@@ -45,8 +47,7 @@ final class UrlChecks {
     /** Needs no quorum, and finds a moved member also if only its peers hear from it. */
     private void peerUrls() {
         List<Peers> views = new ArrayList<>();
-        for (ClusterView.Reply<Optional<Peers>> reply :
-                cluster.askEach(Peers::read).values()) {
+        for (ClusterView.Reply<Optional<Peers>> reply : cluster.askEach(PeerLinks::of).values()) {
             if (reply.failure() == null) {
                 reply.value().ifPresent(views::add);
             } else if (cluster.hasLeader()) {
@@ -55,19 +56,18 @@ final class UrlChecks {
         }
         Map<String, RaftApi.PeerLink> moved = new TreeMap<>();
         for (Peers view : views) {
-            view.peers().stream()
-                    .filter(peer -> !peer.configuredUrls().isEmpty())
-                    .filter(peer -> !peer.isStoredAs(peer.configuredUrls()))
+            view.members().stream()
+                    .filter(peer -> !peer.announcedPeerUrls().isEmpty())
+                    .filter(peer -> !peer.isStoredAs(peer.announcedPeerUrls()))
                     .forEach(peer -> moved.putIfAbsent(peer.label(), peer));
         }
         for (RaftApi.PeerLink peer : moved.values()) {
-            String configured = String.join(",", peer.configuredUrls());
+            String configured = String.join(",", peer.announcedPeerUrls());
             boolean single = moved.size() == 1 && cluster.hasLeader() && !peer.name().isEmpty();
             report.warning(
                     CHECK,
                     "%s is configured with the peer URLs %s, but the members dial it at %s"
-                            .formatted(
-                                    peer.label(), configured, String.join(",", peer.storedUrls())),
+                            .formatted(peer.label(), configured, String.join(",", peer.peerUrls())),
                     "correct its advertise-peer-urls, or, if it has moved, store the new URLs"
                             + (single
                                     ? ""
@@ -135,7 +135,8 @@ final class UrlChecks {
     }
 
     /** Compares a member list entry with the configuration of the server at its URL. */
-    private void checkMember(MemberStates.Member member, ClusterView.Reply<ConfigApi.Config> reply) {
+    private void checkMember(
+            MemberStates.Member member, ClusterView.Reply<ConfigApi.Config> reply) {
         if (reply.failure() != null) {
             report.notChecked(CHECK, reply.failure());
             return;

@@ -1,12 +1,8 @@
 package org.pdtoolkit.ctl.command.gc;
 
-import org.pdtoolkit.api.GcApi.SafePoints;
-import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.GcApi.SafePoints;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -15,7 +11,6 @@ import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.render.View;
 
 /** The {@code min-resolved-ts} and {@code service-gc-safepoint} commands. */
 public final class GcCommand {
@@ -53,18 +48,35 @@ public final class GcCommand {
     }
 
     private static void show(Invocation call) {
-SafePoints all = call.client().get("get the safe points", GcApi.SAFE_POINTS);
-SafePoints shown = new SafePoints(all.serviceGcSafePoints().stream().sorted(Comparator.comparing(GcApi.ServiceSafePoint::safePoint, Long::compareUnsigned)).toList(), all.minServiceGcSafePoint(), all.gcSafePoint(), all.gcSafePointHeld());
-call.show(new TabularResponse(Json.pretty(shown), tree -> new GcTables(call).services(shown, call.client().now())));
-}
+        SafePoints all = call.client().get("get the safe points", GcApi.SAFE_POINTS);
+        SafePoints shown =
+                new SafePoints(
+                        all.serviceGcSafePoints().stream()
+                                .sorted(
+                                        Comparator.comparing(
+                                                GcApi.ServiceSafePoint::safePoint,
+                                                Long::compareUnsigned))
+                                .toList(),
+                        all.minServiceGcSafePoint(),
+                        all.gcSafePoint(),
+                        all.gcSafePointHeld());
+        call.show(
+                new TabularResponse(
+                        Json.pretty(shown),
+                        tree -> new GcTables(call).services(shown, call.client().now())));
+    }
 
     private static void deleteSafePoint(Invocation call) {
-        
+
         Confirmation.ask(
                 call,
                 "GC may permanently delete old versions that " + call.argument(0) + " still needs",
                 call.argument(0));
-        Response answer = call.client().call("delete the safe point", GcApi.DELETE_SAFE_POINT.at(call.argument(0)));
+        Response answer =
+                call.client()
+                        .call(
+                                "delete the safe point",
+                                GcApi.DELETE_SAFE_POINT.at(call.argument(0)));
         call.show(WriteResults.withMessage(answer.message(), answer.body().strip() + "\n"));
     }
 }

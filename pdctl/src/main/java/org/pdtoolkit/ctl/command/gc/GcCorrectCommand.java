@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.gc;
 
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -8,7 +10,6 @@ import org.pdtoolkit.ctl.client.Response;
 
 /** {@code gc-state correct}: corrects the stored values that are ahead of the timestamps. */
 final class GcCorrectCommand {
-
 
     private GcCorrectCommand() {}
 

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.gc;
 
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -9,7 +11,6 @@ import org.pdtoolkit.ctl.client.Response;
 
 /** {@code gc-state hold}: shows and ends the hold of the GC safe point after a recovery. */
 final class GcHoldCommand {
-
 
     private GcHoldCommand() {}
 

@@ -1,11 +1,11 @@
 package org.pdtoolkit.ctl.command.gc;
 
-import org.pdtoolkit.api.GcApi.SafePoints;
-import org.pdtoolkit.api.GcApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.GcApi.SafePoints;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.model.GcStates;
@@ -40,14 +40,27 @@ final class GcTables {
     Table services(SafePoints points, Instant now) {
         List<List<String>> rows = new ArrayList<>();
         String held = points.gcSafePointHeld() ? "withheld" : "";
-        rows.add(List.of("(GC safe point)", time(points.gcSafePoint()), age(points.gcSafePoint(), now), "", held));
+        rows.add(
+                List.of(
+                        "(GC safe point)",
+                        time(points.gcSafePoint()),
+                        age(points.gcSafePoint(), now),
+                        "",
+                        held));
         for (GcApi.ServiceSafePoint one : points.serviceGcSafePoints()) {
             long ttl = one.ttlSeconds(now);
             String note =
-                    one.id().equals(SafePoints.WORKER) ? "" : note(one.ts(), ttl, points.worker());
-            note = withOwner(note, one.id(), one.ts());
+                    one.serviceId().equals(SafePoints.WORKER)
+                            ? ""
+                            : note(one.safePoint(), ttl, points.worker());
+            note = withOwner(note, one.serviceId(), one.safePoint());
             rows.add(
-                    List.of(one.id(), time(one.ts()), age(one.ts(), now), Times.expiry(ttl), note));
+                    List.of(
+                            one.serviceId(),
+                            time(one.safePoint()),
+                            age(one.safePoint(), now),
+                            Times.expiry(ttl),
+                            note));
         }
         return new Table(List.of("SERVICE", "SAFE POINT", "AGE", "EXPIRES", "NOTE"), rows);
     }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.KeyspaceApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -15,7 +17,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.keys.KeyspaceKeys;
 import org.pdtoolkit.ctl.render.View;
 
@@ -112,14 +113,16 @@ public final class KeyspaceCommand {
         return CommandNode.group(name, summary).with(flags.on(id)).with(flags.on(named));
     }
 
-
-
     private static void show(Invocation call, boolean named) {
         String word = call.argument(0);
         if (named) {
             boolean refresh = "true".equals(call.option(REFRESH));
             ApiCommands.show(
-                    call, GET, KeyspaceApi.BY_NAME.at(word).query(refresh ? "force_refresh_group_id=true" : ""));
+                    call,
+                    GET,
+                    KeyspaceApi.BY_NAME
+                            .at(word)
+                            .query(refresh ? "force_refresh_group_id=true" : ""));
         } else {
             int id = KeyspaceKeys.id(word, "pdctl keyspace show id 1");
             ApiCommands.show(call, GET, KeyspaceApi.BY_ID.at(id));
@@ -228,8 +231,7 @@ public final class KeyspaceCommand {
         send(call, "change the keyspace's state", KeyspaceApi.SET_STATE, Map.of("state", state));
     }
 
-    private static void send(
-            Invocation call, String what, Route<?> route, Map<String, ?> body) {
+    private static void send(Invocation call, String what, Route<?> route, Map<String, ?> body) {
         ApiCommands.show(call, call.client().call(what, route.at(call.argument(0)), body));
     }
 

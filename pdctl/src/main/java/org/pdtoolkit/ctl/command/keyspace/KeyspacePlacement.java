@@ -1,16 +1,13 @@
 package org.pdtoolkit.ctl.command.keyspace;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyspaceKeys;
 
 /**
@@ -59,13 +56,34 @@ final class KeyspacePlacement {
                         "'" + label + "' is not a valid label; expected KEY=VALUE",
                         "for example: " + EXAMPLE);
             }
-            constraints.add(new RuleApi.Constraint(label.substring(0, at), "in", List.of(label.substring(at + 1))));
+            constraints.add(
+                    new RuleApi.Constraint(
+                            label.substring(0, at), "in", List.of(label.substring(at + 1))));
         }
         boolean raw = call.flag("--raw");
         KeyspaceKeys keys = KeyspaceKeys.of(id, raw);
         String group = "keyspace-" + id;
-        RuleApi.PlacementRule rule = new RuleApi.PlacementRule(group, group + "-rule-" + (raw ? "raw" : "txn"), 0, false, keys.start(), keys.end(), "voter", false, REPLICAS, constraints, List.of(), "", 0, 0);
-call.client().call("set the placement", RuleApi.SET_BUNDLES.query("partial=true"), List.of(new RuleApi.Bundle(group, RANK, true, List.of(rule))));
+        RuleApi.PlacementRule rule =
+                new RuleApi.PlacementRule(
+                        group,
+                        group + "-rule-" + (raw ? "raw" : "txn"),
+                        0,
+                        false,
+                        keys.start(),
+                        keys.end(),
+                        "voter",
+                        false,
+                        REPLICAS,
+                        constraints,
+                        List.of(),
+                        "",
+                        0,
+                        0);
+        call.client()
+                .call(
+                        "set the placement",
+                        RuleApi.SET_BUNDLES.query("partial=true"),
+                        List.of(new RuleApi.Bundle(group, RANK, true, List.of(rule))));
         say(
                 call,
                 "Successfully set placement rules for keyspace "

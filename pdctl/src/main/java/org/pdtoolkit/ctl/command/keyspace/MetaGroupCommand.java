@@ -3,14 +3,14 @@ package org.pdtoolkit.ctl.command.keyspace;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.KeyspaceApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Request;
 
 /** {@code meta-service-group}: manages the external services that store keyspace metadata. */
 public final class MetaGroupCommand {
@@ -28,7 +28,8 @@ public final class MetaGroupCommand {
                         ApiCommands.node(
                                         "list",
                                         "Lists the groups.",
-                                        "list the meta-service groups", KeyspaceApi.META_GROUPS)
+                                        "list the meta-service groups",
+                                        KeyspaceApi.META_GROUPS)
                                 .collected()
                                 .example("pdctl meta-service-group list"))
                 .with(

@@ -2,18 +2,17 @@ package org.pdtoolkit.ctl.command.keyspace;
 
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
-import org.pdtoolkit.ctl.client.Json;
 
 /**
  * {@code resource-manager}: shows and changes the configuration of the resource group controller.
  */
 public final class ResourceCommand {
-
 
     private ResourceCommand() {}
 
@@ -27,7 +26,8 @@ public final class ResourceCommand {
                                 ApiCommands.node(
                                                 "show",
                                                 "Shows the controller settings.",
-                                                "get the controller settings", ResourceApi.CONTROLLER)
+                                                "get the controller settings",
+                                                ResourceApi.CONTROLLER)
                                         .collected()
                                         .example(words + "show"))
                         .with(
@@ -59,7 +59,10 @@ public final class ResourceCommand {
         String key = call.argument(0);
         Object value = Values.numberOrText(call.argument(1));
         call.client()
-                .call("change the controller settings", ResourceApi.SET_CONTROLLER, Map.of(key, value));
+                .call(
+                        "change the controller settings",
+                        ResourceApi.SET_CONTROLLER,
+                        Map.of(key, value));
         call.success(Map.of("key", key, "value", value));
     }
 }

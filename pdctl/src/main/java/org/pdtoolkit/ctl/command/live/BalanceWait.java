@@ -1,17 +1,16 @@
 package org.pdtoolkit.ctl.command.live;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.ScaleOut;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.api.SchedulingApi.Finding;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
 import org.pdtoolkit.ctl.model.SchedulingPause;
@@ -279,7 +278,10 @@ final class BalanceWait implements WaitCommand.Condition {
 
     /** Returns why the idle schedulers have not finished, or an empty string if they have. */
     private static String whyStalled(
-            PdClient client, StoreBalance balance, StoreLiveness stores, ConfigApi.Schedule schedule) {
+            PdClient client,
+            StoreBalance balance,
+            StoreLiveness stores,
+            ConfigApi.Schedule schedule) {
         long empty = StoreBalance.emptyRegions(client);
         ScaleOut left = new ScaleOut(balance.shares(empty), null);
         Share emptiest = left.shares().get(0);
@@ -294,8 +296,7 @@ final class BalanceWait implements WaitCommand.Condition {
                     stuck(
                             "its disk usage is above low-space-ratio",
                             "free disk space on store " + id);
-        } else if (schedule.tolerantSizeRatio() > 0
-                && !balance.unfinished(empty)) {
+        } else if (schedule.tolerantSizeRatio() > 0 && !balance.unfinished(empty)) {
             cause =
                     stuck(
                             "tolerant-size-ratio allows the difference",
@@ -312,8 +313,6 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static Finding stuck(String reason, String step) {
-        return new Finding("balance", reason, "", "", true, step);
+        return Finding.of("balance", reason, "", true, step);
     }
-
-
 }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.OperatorText;
-import org.pdtoolkit.ctl.timeline.OperatorRecords;
 
 /**
  * Polls PD for finished operators and returns each operator only once. PD keeps finished operators
@@ -57,7 +57,10 @@ final class EndedOperators {
     }
 
     private List<String> read(PdClient client) {
-        try { return client.get("get the finished operators", SchedulingApi.FINISHED_OPERATORS.query(latest == 0 ? "" : "from=" + latest));
+        try {
+            return client.get(
+                    "get the finished operators",
+                    SchedulingApi.FINISHED_OPERATORS.query(latest == 0 ? "" : "from=" + latest));
         } catch (CtlException e) {
             // Treat two errors as "no finished operators": ErrOperatorNotFound, which PD returns
             // instead of an empty list, and a 404 from very old versions that lack the endpoint.
@@ -65,6 +68,7 @@ final class EndedOperators {
             if (!none && e.exit() != ExitCode.NOT_FOUND) {
                 throw e;
             }
-        return List.of(); }
+            return List.of();
+        }
     }
 }

@@ -2,10 +2,11 @@ package org.pdtoolkit.ctl.command.live;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation;
-import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
 import org.pdtoolkit.ctl.model.SchedulingPause;
@@ -64,7 +65,7 @@ final class SchedulingStops {
     static List<Finding> stopping(Work work, List<SchedulingBlock> blocks) {
         return blocks.stream()
                 .filter(block -> block.stops().contains(work))
-                .map(block -> new Finding("settings", block.state(), "", "", true, step(block)))
+                .map(block -> Finding.of("settings", block.state(), "", true, step(block)))
                 .toList();
     }
 

@@ -1,22 +1,21 @@
 package org.pdtoolkit.ctl.command.live;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation;
-import org.pdtoolkit.api.SchedulingApi.Finding;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.RegionRepairs;
 import org.pdtoolkit.ctl.model.RegionRepairs.State;
@@ -152,7 +151,8 @@ final class SchedulingWaits {
     private static String timeLeft(PdClient client, String id) {
         try {
             double seconds =
-                    client.get("get the progress", StoreApi.PROGRESS.query("id=" + id)).leftSeconds();
+                    client.get("get the progress", StoreApi.PROGRESS.query("id=" + id))
+                            .leftSeconds();
             return seconds > 0 && seconds < ESTIMATE_MAX.toSeconds()
                     ? ", about "
                             + Times.span(Duration.ofSeconds((long) Math.ceil(seconds)))
@@ -171,7 +171,7 @@ final class SchedulingWaits {
         causes.addAll(pausedRepair(client));
         RegionQuorum quorum = RegionQuorum.read(client);
         if (quorum.lost() > 0) {
-            causes.add(new Finding("quorum", noQuorum(quorum), "", "no-quorum", true, RECOVER));
+            causes.add(Finding.of("quorum", noQuorum(quorum), "no-quorum", true, RECOVER));
         }
         return causes;
     }
@@ -256,7 +256,7 @@ final class SchedulingWaits {
     private static String inLists(PdClient client, List<Finding> stops) {
         for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
             RegionApi.Regions page = client.get("check the regions", RegionApi.CHECK.at(kind));
-long count = page.count();
+            long count = page.count();
             if (count > 0) {
                 List<RegionApi.RegionInfo> regions = page.regions();
                 return have(count)
@@ -264,11 +264,17 @@ long count = page.count();
                         + kind
                         + describe(
                                 stops.isEmpty() && !regions.isEmpty()
-                                        ? why(client, Long.toUnsignedString(regions.getFirst().id()))
+                                        ? why(
+                                                client,
+                                                Long.toUnsignedString(regions.getFirst().id()))
                                         : stops);
             }
         }
-        return "REPLICATED".equals(client.get("check the regions", RegionApi.REPLICATED.query("startKey=&endKey=")))
+        return "REPLICATED"
+                        .equals(
+                                client.get(
+                                        "check the regions",
+                                        RegionApi.REPLICATED.query("startKey=&endKey=")))
                 ? ""
                 : "some regions do not satisfy their placement rules" + describe(stops);
     }
@@ -316,8 +322,6 @@ long count = page.count();
         }
         return text.toString();
     }
-
-
 
     private static String have(long regions) {
         return Words.count(regions, "region") + (regions == 1 ? " has" : " have");

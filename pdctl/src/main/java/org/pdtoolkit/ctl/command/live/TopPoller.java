@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.live;
 
-import org.pdtoolkit.api.SchedulingApi;
-import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -22,7 +22,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.live.TopSample.Alert;
 import org.pdtoolkit.ctl.command.live.TopSample.MemberRow;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.LeaderEvictions;

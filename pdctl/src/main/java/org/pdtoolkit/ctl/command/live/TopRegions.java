@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionScan;

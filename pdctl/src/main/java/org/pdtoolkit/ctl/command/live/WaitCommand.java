@@ -1,23 +1,25 @@
 package org.pdtoolkit.ctl.command.live;
 
-import org.pdtoolkit.api.RaftApi.Peers;
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.RaftApi;
-import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.PeerLinks;
 
 /** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
@@ -129,7 +131,7 @@ public final class WaitCommand {
         }
         for (RaftApi.PeerLink peer : PeerLinks.of(client).map(Peers::members).orElse(List.of())) {
             if (peer.joining()) {
-                return peer.describeJoin();
+                return PeerLinks.describeJoin(peer);
             }
         }
         for (MemberStates.Member member : ClusterHealth.read(client).members()) {

@@ -1,14 +1,14 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import java.util.Optional;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -55,13 +55,12 @@ final class AllocatorCommand {
     }
 
     private static void show(Invocation call) {
-        Members members = call.client().members(); if (members.tsoAllocatorLeaders().isEmpty()) {
+        Members members = call.client().members();
+        if (members.tsoAllocatorLeaders().isEmpty()) {
             call.note("there are no local TSO allocators: enable-local-tso is off");
         }
         call.show(new AllocatorView(members));
     }
-
-
 
     private static void transfer(Invocation call) {
         String datacentre = call.argument(0);
@@ -78,7 +77,9 @@ final class AllocatorCommand {
         try {
             client.call(
                     "transfer the allocator of " + datacentre + " to " + name,
-                    MemberApi.TRANSFER_ALLOCATOR.at(name).query("dcLocation=" + Route.encode(datacentre)));
+                    MemberApi.TRANSFER_ALLOCATOR
+                            .at(name)
+                            .query("dcLocation=" + Route.encode(datacentre)));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }
@@ -103,7 +104,13 @@ final class AllocatorCommand {
                         client,
                         wait,
                         POLL_MILLIS,
-                        () -> Optional.ofNullable(client.members().tsoAllocatorLeaders().get(datacentre)).map(MemberApi.Member::name).orElse(""),
+                        () ->
+                                Optional.ofNullable(
+                                                client.members()
+                                                        .tsoAllocatorLeaders()
+                                                        .get(datacentre))
+                                        .map(MemberApi.Member::name)
+                                        .orElse(""),
                         name::equals);
         if (seen.equals(name)) {
             return;
@@ -120,8 +127,6 @@ final class AllocatorCommand {
                         + (seen.isEmpty() ? "there is no allocator" : seen + " is the allocator"),
                 "the transfer may still complete; check with 'pdctl tso allocators'");
     }
-
-
 
     /**
      * The allocators, one row per datacentre.

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.api.RaftApi;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +8,8 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -69,8 +69,7 @@ final class ElectionDiagram {
         if (!election.previousLeader().isEmpty()) {
             steps.add(new Step(0, "", Map.of(election.previousLeader(), "last heard")));
         }
-        for (Map.Entry<RaftApi.VoteRound, Integer> folded :
-                LeaderReasons.fold(election.rounds())) {
+        for (Map.Entry<RaftApi.VoteRound, Integer> folded : LeaderReasons.fold(election.rounds())) {
             RaftApi.VoteRound round = folded.getKey();
             Map<String, String> cells = new HashMap<>();
             round.votes()

@@ -1,9 +1,10 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.RaftApi.Election;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;

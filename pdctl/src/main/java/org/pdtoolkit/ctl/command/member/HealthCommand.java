@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
@@ -87,7 +88,12 @@ public final class HealthCommand {
         List<MemberHealth> entries =
                 health.members().stream()
                         .sorted(Comparator.comparing(member -> new BigInteger(member.id())))
-                        .map(m -> new MemberHealth(m.name(), Long.parseUnsignedLong(m.id()), m.clientUrls(), m.healthy()))
+                        .map(m ->
+                                new MemberHealth(
+                                        m.name(),
+                                        Long.parseUnsignedLong(m.id()),
+                                        m.clientUrls(),
+                                        m.healthy()))
                         .toList();
         if (health.hasQuorum()) {
             // On pd-server, this request also fails if Raft has a leader but PD has none.
@@ -96,7 +102,14 @@ public final class HealthCommand {
                 return body;
             }
         }
-        return Json.pretty(entries.stream().map(one -> one.clientUrls().isEmpty() ? new MemberHealth(one.name(), one.memberId(), null, one.health()) : one).toList());
+        return Json.pretty(
+                entries.stream()
+                        .map(one ->
+                                one.clientUrls().isEmpty()
+                                        ? new MemberHealth(
+                                                one.name(), one.memberId(), null, one.health())
+                                        : one)
+                        .toList());
     }
 
     private static void failIfUnhealthy(ClusterHealth health, boolean strict) {

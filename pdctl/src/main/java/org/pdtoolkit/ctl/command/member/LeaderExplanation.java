@@ -1,17 +1,17 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.ctl.model.MemberStates.Member;
-import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -23,8 +23,8 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
-
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -101,24 +101,21 @@ public record LeaderExplanation(
                         .max(Comparator.comparing(Member::term))
                         .orElse(null);
         PdClient client = new PdClient(connection.withEndpoints(states.endpoints()));
-        boolean serves = leader != null && (leader.raft() == null || leader.raft().succession() != null);
-        Members list =
-                serves
-                        ? Cancellation.orElse(
-                                client::members, null)
-                        : null;
+        boolean serves =
+                leader != null && (leader.raft() == null || leader.raft().succession() != null);
+        Members list = serves ? Cancellation.orElse(client::members, null) : null;
         String pdLeader = list == null ? "" : list.leader();
-Map<String, String> local = new TreeMap<>();
-if (list != null) {
-list.tsoAllocatorLeaders().forEach((place, one) -> local.put(place, one.name()));
-}
+        Map<String, String> local = new TreeMap<>();
+        if (list != null) {
+            list.tsoAllocatorLeaders().forEach((place, one) -> local.put(place, one.name()));
+        }
         Map<String, String> allocators = new LinkedHashMap<>(Map.of("global", pdLeader));
         allocators.putAll(local);
         Election election = election(client, wanted, pdLeader.isEmpty() ? 0 : leader.term());
         Map<String, String> waiting = new LinkedHashMap<>();
         List<String> next = List.of();
         if (pdLeader.isEmpty()) {
-            
+
             members.forEach(one -> waiting.put(one.label(), LeaderReasons.waiting(states, one)));
             if (leader != null && states.leaderLoad().isPresent()) {
                 MemberIdentity.RegionLoad load = states.leaderLoad().get();
@@ -163,11 +160,12 @@ list.tsoAllocatorLeaders().forEach((place, one) -> local.put(place, one.name()))
 
     /** Returns the election of the wanted term, or else that of the current one, or null. */
     private static Election election(PdClient client, String wanted, long current) {
-        List<Election> records = Cancellation.orElse(() -> client.get("get the elections", RaftApi.ELECTIONS), List.of());
+        List<Election> records =
+                Cancellation.orElse(
+                        () -> client.get("get the elections", RaftApi.ELECTIONS), List.of());
         String term = wanted == null ? Long.toString(current) : wanted;
         Optional<Election> found =
                 records.stream()
-                        
                         .filter(election -> Long.toString(election.term()).equals(term))
                         .findFirst();
         if (found.isEmpty() && wanted != null) {

@@ -1,10 +1,11 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.client.Cancellation;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -37,21 +38,29 @@ final class LeaderForecast {
     private static String deadline(PdClient client, ClusterHealth health) {
         // pd-node shows the interval among its options, and pd-server up to 8.1 in its
         // configuration.
-        String interval = Cancellation.orElse(() -> client.get("get the settings", AdminApi.OPTIONS).leaderPriorityCheckInterval(), "");
+        String interval =
+                Cancellation.orElse(
+                        () ->
+                                client.get("get the settings", AdminApi.OPTIONS)
+                                        .leaderPriorityCheckInterval(),
+                        "");
         if (interval.matches("\\d{1,12}")) {
             long voters = health.members().stream().filter(member -> !member.learner()).count();
             interval =
                     GoDuration.formatMillis(
                             Long.parseLong(interval) + (voters > 3 ? CONFIRMATION_MILLIS : 0));
         } else if (interval.isEmpty()) {
-            interval = Cancellation.orElse(() -> client.get("get the settings", ConfigApi.ALL).leaderPriorityCheckInterval(), "");
+            interval =
+                    Cancellation.orElse(
+                            () ->
+                                    client.get("get the settings", ConfigApi.ALL)
+                                            .leaderPriorityCheckInterval(),
+                            "");
         }
         return interval.isEmpty()
                 ? "within leader-priority-check-interval (1m by default)"
                 : "within " + interval.replaceFirst("m0s$", "m");
     }
-
-
 
     private static String describe(Members members, ClusterHealth health, String deadline) {
         String leader = members.leader();

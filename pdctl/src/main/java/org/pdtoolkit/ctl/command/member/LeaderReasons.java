@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.api.RaftApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Election;
+import org.pdtoolkit.ctl.model.ElectionText;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -125,9 +126,10 @@ final class LeaderReasons {
             return "cannot be read: " + member.whyUnread();
         }
         int voters = states.voters().size();
-List<String> unreachable = member.raft() == null ? List.of() : member.raft().unreachableVoters();
-String leader = states.leaderOf(member);
-int quorum = voters / 2 + 1;
+        List<String> unreachable =
+                member.raft() == null ? List.of() : member.raft().unreachableVoters();
+        String leader = states.leaderOf(member);
+        int quorum = voters / 2 + 1;
         int reached = voters - unreachable.size();
         if (member.roleName().equals("learner")) {
             return "is a learner, and waits for the voters to elect a leader";
@@ -144,9 +146,7 @@ int quorum = voters / 2 + 1;
             return "leads Raft, and waits for a quorum to store its PD leader key; see its log";
         }
         if (unreachable.contains(leader)) {
-            return "has lost its connection to "
-                    + leader
-                    + ", and waits for an election";
+            return "has lost its connection to " + leader + ", and waits for an election";
         }
         if (!leader.isEmpty()) {
             return "follows " + leader + ", and waits for it to serve as PD leader";

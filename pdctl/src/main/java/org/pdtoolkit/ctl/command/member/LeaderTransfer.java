@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -76,12 +76,7 @@ final class LeaderTransfer {
             MemberConditions.read(client).checkTransfer(requireMember(call, name));
         }
         long start = System.nanoTime();
-        post(
-                call,
-                "transfer the leadership to " + name,
-                MemberApi.TRANSFER.at(name),
-                name,
-                before);
+        post(call, "transfer the leadership to " + name, MemberApi.TRANSFER.at(name), name, before);
         if (wait == 0) {
             call.success(Map.of());
             return;

@@ -1,12 +1,13 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberClient;
@@ -57,8 +58,7 @@ public final class LogCommand {
                     "for example: pdctl log debug");
         }
         Request request =
-                new Request(
-                        "set the log level", AdminApi.SET_LOG_LEVEL, Json.compact(level));
+                new Request("set the log level", AdminApi.SET_LOG_LEVEL, Json.compact(level));
         List<String> words = call.arguments();
         if (words.size() == 1) {
             call.client().call(request);
@@ -85,7 +85,7 @@ public final class LogCommand {
     private static List<Endpoint> resolve(Invocation call, String word) {
         if (word.matches("[^:/%]+")) {
             try {
-                return LeaderTransfer.requireMember(call, word).endpoints();
+                return Endpoint.of(LeaderTransfer.requireMember(call, word));
             } catch (CtlException e) {
                 if (!word.contains(".") || e.exit() == ExitCode.INTERRUPTED) {
                     throw e;
@@ -106,7 +106,11 @@ public final class LogCommand {
             }
             try {
                 PdClient own = new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
-levels.put(member.name(), own.getLocal("get the log level of " + member.name(), ConfigApi.ALL).log().level());
+                levels.put(
+                        member.name(),
+                        own.getLocal("get the log level of " + member.name(), ConfigApi.ALL)
+                                .log()
+                                .level());
             } catch (CtlException e) {
                 Cancellation.check();
                 levels.put(member.name(), null);

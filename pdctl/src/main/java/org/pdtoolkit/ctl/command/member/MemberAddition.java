@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.RaftApi.Peers;
-import org.pdtoolkit.api.RaftApi;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -23,6 +23,7 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
+import org.pdtoolkit.ctl.model.PeerLinks;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** {@code member add}: adds a member to the Raft group and prints how to start it. */
@@ -168,13 +169,16 @@ final class MemberAddition {
                             + " member delete id "
                             + joiner.memberId());
         }
-        call.note(joiner.connected() ? joiner.label() + " is still joining" : (joiner.name().isEmpty() ? "the learner" : joiner.name()) + " is still joining, but does not respond at " + String.join(",", joiner.peerUrls()) + "; if its join has failed, start it again or remove it: pdctl member delete id " + joiner.memberId());
+        call.note(PeerLinks.describeJoin(joiner));
     }
 
     /** Leaves out the learners of failed joins, which the server does not count either. */
     private static Membership withoutFailed(Membership all, List<RaftApi.PeerLink> joiners) {
         List<String> failed =
-                joiners.stream().filter(peer -> !peer.connected()).map(RaftApi.PeerLink::memberId).toList();
+                joiners.stream()
+                        .filter(peer -> !peer.connected())
+                        .map(RaftApi.PeerLink::memberId)
+                        .toList();
         return new Membership(
                 all.members().stream().filter(m -> !failed.contains(m.id())).toList());
     }

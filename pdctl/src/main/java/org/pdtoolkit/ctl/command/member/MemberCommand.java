@@ -1,10 +1,10 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.model.MemberReport;
@@ -98,7 +99,10 @@ public final class MemberCommand {
         }
         try {
             call.client()
-                    .call("set the leader priority", MemberApi.SET_PRIORITY.at(name), new MemberApi.Priority(new JsonNumber(priority.toPlainString())));
+                    .call(
+                            "set the leader priority",
+                            MemberApi.SET_PRIORITY.at(name),
+                            new MemberApi.Priority(new JsonNumber(priority.toPlainString())));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
         }

@@ -1,16 +1,17 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.render.Colors;
@@ -55,7 +56,7 @@ record MemberList(PdClient client, MemberView view) implements TableView {
                     "is_learner", known.membership() == null ? null : known.isLearner(member.id()));
             record.put("health", known.health() == null ? null : !unhealthy);
             record.put("client_urls", member.clientUrls());
-            record.put("binary_version", member.version());
+            record.put("binary_version", member.binaryVersion());
             record.put(
                     "start_timestamp",
                     unhealthy ? null : Cancellation.orElse(() -> startTimestamp(member), null));

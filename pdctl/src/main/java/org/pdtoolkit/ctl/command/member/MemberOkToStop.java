@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberStopCheck;
@@ -48,11 +48,9 @@ final class MemberOkToStop {
             if (states.members().stream().noneMatch(member -> member.label().equals(name))) {
                 List<MemberApi.Member> known =
                         states.members().stream()
-                                .map(m ->
-                                        new MemberApi.Member(
-                                                m.name(), m.id(), List.of(), 0, "", "", ""))
+                                .map(m -> MemberApi.Member.of(m.name(), m.id(), m.clientUrls()))
                                 .toList();
-                throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));
+                throw LeaderTransfer.unknownMember(name, Members.of(known));
             }
         }
         MemberStopCheck check = MemberStopCheck.read(call, states, call.arguments());

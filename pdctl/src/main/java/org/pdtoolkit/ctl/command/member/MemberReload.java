@@ -1,14 +1,16 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.AdminApi.Reload;
-import org.pdtoolkit.api.MemberApi.Members;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.Added;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.AdminApi.Reload;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Member;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
@@ -22,12 +24,10 @@ import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.api.MemberApi.Member;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code member reload}: makes members reread their configuration files and certificates. */
 final class MemberReload {
-
 
     /** The failures through a proxy that say more than that the member is unreachable. */
     private static final Set<ExitCode> CONCLUSIVE =
@@ -40,14 +40,26 @@ final class MemberReload {
      * @param failure null if the reload succeeded
      */
     private record Outcome(String name, String result, Reload report, CtlException failure) {
-Row json() {
-Reload done = report == null ? new Reload(List.of(), List.of(), List.of()) : report;
-return new Row(name, result, done.applied(), done.needsRestart(), done.warnings(), failure == null ? null : failure.getMessage());
-}
-}
+        Row json() {
+            Reload done = report == null ? new Reload(List.of(), List.of(), List.of()) : report;
+            return new Row(
+                    name,
+                    result,
+                    done.applied(),
+                    done.needsRestart(),
+                    done.warnings(),
+                    failure == null ? null : failure.getMessage());
+        }
+    }
 
-/** What is printed for one member. */
-private record Row(String name, String result, List<String> applied, List<String> needsRestart, List<String> warnings, @Added String error) {}
+    /** What is printed for one member. */
+    private record Row(
+            String name,
+            String result,
+            List<String> applied,
+            List<String> needsRestart,
+            List<String> warnings,
+            @Added String error) {}
 
     private final Connection connection;
     private final boolean dryRun;
@@ -102,14 +114,18 @@ private record Row(String name, String result, List<String> applied, List<String
         MemberReload reload =
                 new MemberReload(call.client().connection(), call.isDryRun(), all.members());
         List<Outcome> outcomes = ParallelReads.map(wanted, reload::reload);
-        String json = Json.pretty(outcomes.stream().map(Outcome::json).toList());
-        call.show(new TabularResponse(json, reload::columns));
+        List<Row> rows = outcomes.stream().map(Outcome::json).toList();
+        call.show(new TabularResponse(Json.pretty(rows), tree -> reload.columns(rows)));
         reload.requireSuccess(outcomes);
     }
 
     /** Lists the members through the health endpoint, which needs neither a quorum nor a role. */
     private static Members members(PdClient client) {
-        Members members = new Members(new MemberApi.Header(0), client.getLocal("get the members", MemberApi.HEALTH).stream().map(one -> new Member(one.name(), one.memberId(), List.of(), one.clientUrls(), 0, "", "", "", "")).toList(), null, null, false, Map.of());
+        Members members =
+                Members.of(
+                        client.getLocal("get the members", MemberApi.HEALTH).stream()
+                                .map(one -> Member.of(one.name(), one.id(), one.clientUrls()))
+                                .toList());
         if (members.names().isEmpty()) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -215,10 +231,25 @@ private record Row(String name, String result, List<String> applied, List<String
     }
 
     private Table columns(List<Row> members) {
-return new Table(List.of("NAME", "RESULT", dryRun ? "WOULD APPLY" : "APPLIED", "NEEDS RESTART", "WARNINGS"), members.stream().map(row -> List.of(row.name, row.result, joined(row.applied, ", "), joined(row.needsRestart, ", "), joined(row.warnings, "; "))).toList());
-}
+        return new Table(
+                List.of(
+                        "NAME",
+                        "RESULT",
+                        dryRun ? "WOULD APPLY" : "APPLIED",
+                        "NEEDS RESTART",
+                        "WARNINGS"),
+                members.stream()
+                        .map(row ->
+                                List.of(
+                                        row.name,
+                                        row.result,
+                                        joined(row.applied, ", "),
+                                        joined(row.needsRestart, ", "),
+                                        joined(row.warnings, "; ")))
+                        .toList());
+    }
 
     private static String joined(List<String> items, String separator) {
-return items.isEmpty() ? "-" : String.join(separator, items);
-}
+        return items.isEmpty() ? "-" : String.join(separator, items);
+    }
 }

@@ -1,14 +1,14 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.Action;
-import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -160,10 +160,7 @@ final class MemberRemoval {
         }
         awaitClients(call, member -> member.name().equals(name));
         try {
-            delete(
-                    call,
-                    "delete member " + name,
-                    MemberApi.DELETE_BY_NAME.at(name));
+            delete(call, "delete member " + name, MemberApi.DELETE_BY_NAME.at(name));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? unknownName(call, name) : e;
         }

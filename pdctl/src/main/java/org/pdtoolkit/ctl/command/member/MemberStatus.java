@@ -1,16 +1,15 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.ctl.model.MemberStates.Member;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
-
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -19,18 +18,60 @@ import org.pdtoolkit.ctl.render.TableView;
 /** {@code member status}: each member's own Raft state. */
 record MemberStatus(List<Row> members) implements TableView {
     /** One member. A field is null if the member or its program does not report it. */
-record Row(String name, String role, Long term, String vote, String raftLeader, Long lastContactMs, Long lastIndex, Long commitIndex, Long appliedIndex, Long snapshotIndex, String storage, Boolean hasRegions, Long regionCount, String problem) {
-static Row of(MemberStates states, Member member) {
-RaftApi.RaftState raft = member.raft();
-if (raft != null) {
-return new Row(raft.name(), raft.role(), raft.term(), raft.vote(), raft.raftLeader(), raft.lastContactMs(), raft.lastIndex(), raft.commitIndex(), raft.appliedIndex(), raft.snapshotIndex(), raft.storage(), raft.hasRegions(), raft.regionCount(), "");
-}
-boolean known = member.hasState();
-return new Row(member.label(), member.roleName(), known ? member.term() : null, null, states.leaderOf(member), null, null, known ? member.status().commitIndex() : null, known ? member.status().appliedIndex() : null, null, null, null, null, member.whyUnread());
-}
-}
+    record Row(
+            String name,
+            String role,
+            Long term,
+            String vote,
+            String raftLeader,
+            Long lastContactMs,
+            Long lastIndex,
+            Long commitIndex,
+            Long appliedIndex,
+            Long snapshotIndex,
+            String storage,
+            Boolean hasRegions,
+            Long regionCount,
+            String problem) {
+        static Row of(MemberStates states, Member member) {
+            RaftApi.RaftState raft = member.raft();
+            if (raft != null) {
+                return new Row(
+                        raft.name(),
+                        raft.role(),
+                        raft.term(),
+                        raft.vote(),
+                        raft.raftLeader(),
+                        raft.lastContactMs(),
+                        raft.lastIndex(),
+                        raft.commitIndex(),
+                        raft.appliedIndex(),
+                        raft.snapshotIndex(),
+                        raft.storage(),
+                        raft.hasRegions(),
+                        raft.regionCount(),
+                        "");
+            }
+            boolean known = member.hasState();
+            return new Row(
+                    member.label(),
+                    member.roleName(),
+                    known ? member.term() : null,
+                    null,
+                    states.leaderOf(member),
+                    null,
+                    null,
+                    known ? member.status().commitIndex() : null,
+                    known ? member.status().appliedIndex() : null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    member.whyUnread());
+        }
+    }
 
-private record Field(String heading, Function<Row, Object> value) {}
+    private record Field(String heading, Function<Row, Object> value) {}
 
     private static final List<Field> FIELDS =
             List.of(
@@ -65,7 +106,10 @@ private record Field(String heading, Function<Row, Object> value) {}
     private static void show(Invocation call) {
         Connection connection = call.settings().connection();
         MemberStates states = MemberStates.read(connection);
-List<Row> members = states.withRaftStates(connection).stream().map(member -> Row.of(states, member)).toList();
+        List<Row> members =
+                states.withRaftStates(connection).stream()
+                        .map(member -> Row.of(states, member))
+                        .toList();
         call.show(new MemberStatus(members));
         members.stream()
                 .filter(member -> !member.problem().isEmpty())

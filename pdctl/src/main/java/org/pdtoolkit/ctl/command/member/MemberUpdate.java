@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.RaftApi.Peers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -11,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -24,8 +25,10 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.command.member.RunningMembers.Running;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
+import org.pdtoolkit.ctl.model.PeerLinks;
 
 /**
  * {@code member update}: stores new peer URLs for members. Members that already run at their new
@@ -264,9 +267,21 @@ final class MemberUpdate {
 
     private void redirect() {
         Map<String, String> urls = new LinkedHashMap<>();
-        arrived.forEach(at -> urls.put(at.view().memberId(), String.join(",", at.configuredUrls())));
+        arrived.forEach(
+                at -> urls.put(at.view().memberId(), String.join(",", at.configuredUrls())));
         if (urls.keySet().stream().anyMatch(this::isOutdatedAnywhere)) {
-            running.all().forEach(process -> process.client().call(new Request("announce the new peer URLs", RaftApi.REDIRECT_PEERS, Json.compact(urls)).local().withHeader("PD-Member-ID", process.view().memberId())));
+            running.all()
+                    .forEach(process ->
+                            process.client()
+                                    .call(
+                                            new Request(
+                                                            "announce the new peer URLs",
+                                                            RaftApi.REDIRECT_PEERS,
+                                                            Json.compact(urls))
+                                                    .local()
+                                                    .withHeader(
+                                                            "PD-Member-ID",
+                                                            process.view().memberId())));
         }
     }
 
@@ -275,7 +290,7 @@ final class MemberUpdate {
         PdClient client = call.client();
         List<Endpoint> voters =
                 running.all().stream()
-                        .filter(process -> !process.self().learner())
+                        .filter(process -> !process.self().isLearner())
                         .map(Running::endpoint)
                         .toList();
         if (!voters.isEmpty()) {
@@ -317,8 +332,7 @@ final class MemberUpdate {
 
     private List<String> lagging() {
         return arrived.stream()
-                .filter(process ->
-                        PeerLinks.of(process.client()).filter(this::isCurrent).isEmpty())
+                .filter(process -> PeerLinks.of(process.client()).filter(this::isCurrent).isEmpty())
                 .map(process -> process.self().label())
                 .toList();
     }
@@ -326,8 +340,8 @@ final class MemberUpdate {
     private boolean isCurrent(Peers view) {
         return view.hasLeader()
                 && view.members().stream()
-                        .filter(peer -> wanted.containsKey(peer.id()))
-                        .allMatch(peer -> peer.isStoredAs(wanted.get(peer.id())));
+                        .filter(peer -> wanted.containsKey(peer.memberId()))
+                        .allMatch(peer -> peer.isStoredAs(wanted.get(peer.memberId())));
     }
 
     private void await(String what, Supplier<List<String>> pending) {

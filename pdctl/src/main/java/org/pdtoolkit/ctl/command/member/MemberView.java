@@ -1,18 +1,17 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.ServerProgram;
@@ -64,7 +63,7 @@ record MemberView(String body, PdClient client) implements TableView {
                             Long.toString(member.leaderPriority()),
                             hex(member.id()),
                             urls(member.clientUrls()),
-                            toolkit ? releases.get(i) : member.version(),
+                            toolkit ? releases.get(i) : member.binaryVersion(),
                             known.assessment(member.id())
                                     .map(MemberStates.Member::problem)
                                     .orElse("")));
@@ -105,7 +104,8 @@ record MemberView(String body, PdClient client) implements TableView {
                 ? ""
                 : Cancellation.orElse(
                         () ->
-                                MemberRaft.read(new PdClient(connection.withEndpoints(endpoints)))
+                                new PdClient(connection.withEndpoints(endpoints))
+                                        .getLocal("get the Raft state", RaftApi.STATE)
                                         .release(),
                         "");
     }

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.RaftApi.Peers;
-import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -9,6 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
@@ -52,15 +52,17 @@ record Membership(List<Listed> members) {
                                 new Listed(
                                         peer.memberId(),
                                         peer.name(),
-                                        peer.peerUrls().stream().sorted().toList(), peer.clientUrls().stream().sorted().toList(), peer.isLearner()))
+                                        peer.peerUrls().stream().sorted().toList(),
+                                        peer.clientUrls().stream().sorted().toList(),
+                                        peer.isLearner()))
                         .sorted(Comparator.comparing(Listed::name))
                         .toList());
     }
 
     /** Returns the ids of the members that PD reports as not responding. */
     static Set<String> unhealthyIds(PdClient client) {
-        return MemberHealth.read(client).stream()
-                .filter(member -> !member.healthy())
+        return ClusterHealth.pings(client).stream()
+                .filter(member -> !member.health())
                 .map(MemberHealth::id)
                 .collect(Collectors.toSet());
     }

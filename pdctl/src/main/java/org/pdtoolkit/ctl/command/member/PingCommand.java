@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;

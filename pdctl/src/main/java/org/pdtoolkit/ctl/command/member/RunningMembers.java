@@ -1,13 +1,13 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.RaftApi.Peers;
-import org.pdtoolkit.api.RaftApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
+import org.pdtoolkit.ctl.model.PeerLinks;
 
 /**
  * The processes that respond at the given addresses and at the stored client URLs. They belong to
@@ -72,7 +73,7 @@ final class RunningMembers {
                         "pass only the addresses of one cluster; 'pdctl recover' lists each one");
             }
             found.add(given);
-            given.view().peers().stream()
+            given.view().members().stream()
                     .flatMap(peer -> peer.clientUrls().stream())
                     .filter(url -> url.startsWith("http"))
                     .forEach(url -> stored.addAll(Endpoint.parseList(url)));

@@ -1,12 +1,13 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.Optional;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.RaftState;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.api.RaftApi.RaftState;
 import org.pdtoolkit.ctl.model.MemberReport;
 
 /** Says what a leader transfer is waiting for, while its request takes longer than usual. */
@@ -77,7 +78,8 @@ final class TransferProgress implements AutoCloseable {
                 .findFirst()
                 .map(member -> MemberReport.endpoints(member.clientUrls()))
                 .map(call.settings().connection()::withEndpoints)
-                .map(connection -> new PdClient(connection).getLocal("get the Raft state", RaftApi.STATE));
+                .map(connection ->
+                        new PdClient(connection).getLocal("get the Raft state", RaftApi.STATE));
     }
 
     private synchronized void note(String text) {

@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
+import org.pdtoolkit.ctl.model.Inspection;
 
 /**
  * {@code migrate check-discard}: decides whether the new members of a move can be discarded.
@@ -80,8 +80,8 @@ final class DiscardCheck {
             return Files.exists(wal) ? Optional.of(EtcdWal.leaderTerm(wal)) : Optional.empty();
         }
         Inspection facts = Json.read(Inspection.class, Files.readString(inspection));
-long base = facts.log().baseTerm();
-long term = Math.max(facts.applied().term(), Math.max(base, facts.log().lastTerm()));
+        long base = facts.log().baseTerm();
+        long term = Math.max(facts.applied().term(), Math.max(base, facts.log().lastTerm()));
         if (term <= RESTORED_TERM && base != RESTORED_TERM) {
             throw new IOException("it does not come from a restore");
         }

@@ -1,12 +1,13 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.api.GcApi.SafePoints;
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -17,8 +18,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
@@ -102,7 +101,10 @@ final class LiveCluster {
     /** Returns the PD leader's configuration. A follower of pd-server returns outdated settings. */
     Object config() {
         if (config == null) {
-            String leader = Optional.ofNullable(get(MemberApi.MEMBERS).pdLeader()).map(MemberApi.Member::name).orElse("");
+            String leader =
+                    Optional.ofNullable(get(MemberApi.MEMBERS).pdLeader())
+                            .map(MemberApi.Member::name)
+                            .orElse("");
             config =
                     configOf(
                             members().stream()
@@ -128,43 +130,44 @@ final class LiveCluster {
     }
 
     <T> T get(Route<T> route) {
-return Json.read(route, body(route));
-}
+        return Json.read(route, body(route));
+    }
 
-String body(Route<?> route) {
-return responses.computeIfAbsent(route.path(), path -> client.call("get " + path, route).body());
-}
+    String body(Route<?> route) {
+        return responses.computeIfAbsent(
+                route.path(), path -> client.call("get " + path, route).body());
+    }
 
-/** Returns the settings of {@link #config} that pdctl interprets. */
-ConfigApi.Config settings() {
-return Json.convert(ConfigApi.Config.class, config());
-}
+    /** Returns the settings of {@link #config} that pdctl interprets. */
+    ConfigApi.Config settings() {
+        return Json.convert(ConfigApi.Config.class, config());
+    }
 
-    /** Like {@link #get}, but returns empty if the server lacks the endpoint, the object or stores. */
-<T> Optional<T> find(Route<T> route) {
-return serves(route) ? Optional.ofNullable(get(route)) : Optional.empty();
-}
+    /**
+     * Like {@link #get}, but returns empty if the server lacks the endpoint, the object or stores.
+     */
+    <T> Optional<T> find(Route<T> route) {
+        return serves(route) ? Optional.ofNullable(get(route)) : Optional.empty();
+    }
 
-boolean serves(Route<?> route) {
-try {
-body(route);
-return true;
-} catch (CtlException e) {
-if (e.exit() == ExitCode.NOT_FOUND || e.hasStatus(404, 406) || e.is(Reason.NOT_BOOTSTRAPPED)) {
-return false;
-}
-throw e;
-}
-}
+    boolean serves(Route<?> route) {
+        try {
+            body(route);
+            return true;
+        } catch (CtlException e) {
+            if (e.exit() == ExitCode.NOT_FOUND
+                    || e.hasStatus(404, 406)
+                    || e.is(Reason.NOT_BOOTSTRAPPED)) {
+                return false;
+            }
+            throw e;
+        }
+    }
 
     /** Returns the list of {@link #find}, or an empty list if there is no response. */
     <T> List<T> list(Route<List<T>> route) {
-return find(route).orElse(List.of());
-}
-
-
-
-
+        return find(route).orElse(List.of());
+    }
 
     /** Calls a read-only method of etcd's API that takes no arguments. */
     ProtoMessage etcd(String method) {

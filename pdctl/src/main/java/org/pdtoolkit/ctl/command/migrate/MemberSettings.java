@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.migrate;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.units.NodeDefaults;
 import org.pdtoolkit.units.PdRelease;

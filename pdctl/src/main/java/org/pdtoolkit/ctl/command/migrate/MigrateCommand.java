@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
@@ -150,14 +150,19 @@ public final class MigrateCommand {
     /** Priorities are stored by member id, and a restore assigns new ids. */
     private static void setPriorities(Invocation call) {
         String file = UserFiles.expandHome(call, call.argument(0));
-        Map<String, ClusterRecord.Member> before = ClusterRecord.facts(Json.parse(JsonFile.read(file).text()), file).members();
+        Map<String, ClusterRecord.Member> before =
+                ClusterRecord.facts(Json.parse(JsonFile.read(file).text()), file).members();
         List<String> skipped = call.arguments().subList(1, call.arguments().size());
-        for (MemberApi.Member member : call.client().members().members()) { String name = member.name(); int priority = before.containsKey(name) ? before.get(name).leaderPriority() : 0;
+        for (MemberApi.Member member : call.client().members().members()) {
+            String name = member.name();
+            int priority = before.containsKey(name) ? before.get(name).leaderPriority() : 0;
             // A priority that has been set since the move wins.
-            if (!skipped.contains(name)
-                    && priority != 0 && member.leaderPriority() == 0) {
+            if (!skipped.contains(name) && priority != 0 && member.leaderPriority() == 0) {
                 call.client()
-                        .call("set the leader priority", MemberApi.SET_PRIORITY.at(name), new MemberApi.Priority(priority));
+                        .call(
+                                "set the leader priority",
+                                MemberApi.SET_PRIORITY.at(name),
+                                new MemberApi.Priority(priority));
             }
         }
         call.success(Map.of());

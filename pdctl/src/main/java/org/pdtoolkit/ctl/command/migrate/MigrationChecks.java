@@ -1,9 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -14,6 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.GcApi.ServiceSafePoint;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Resources;
@@ -23,9 +28,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.api.GcApi.ServiceSafePoint;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
@@ -154,9 +157,12 @@ final class MigrationChecks {
     private void jobs() {
         String wait = "wait until the job has finished, because it fails when PD pauses";
         for (ServiceSafePoint point : cluster.get(GcApi.SAFE_POINTS).serviceGcSafePoints()) {
-            if (point.serviceId().matches("(br|lightning)-.*") && point.ttlSeconds(Instant.now()) > 0) {
+            if (point.serviceId().matches("(br|lightning)-.*")
+                    && point.ttlSeconds(Instant.now()) > 0) {
                 report.failed(
-                        "jobs", "BR or Lightning holds the GC safe point " + point.serviceId(), wait);
+                        "jobs",
+                        "BR or Lightning holds the GC safe point " + point.serviceId(),
+                        wait);
             }
         }
         TemporarySettings temporary = TemporarySettings.read(cluster.client());
@@ -176,13 +182,14 @@ final class MigrationChecks {
             if (rule.labels().stream().anyMatch(MigrationChecks::pausesScheduling)) {
                 report.failed(
                         "jobs",
-                        "an import has paused scheduling with the label rule "
-                                + rule.id(),
+                        "an import has paused scheduling with the label rule " + rule.id(),
                         wait);
             }
         }
         for (String marker : List.of("snapshot-recovering", "pitr-restore-mode")) {
-            if (cluster.find(AdminApi.MARKER.at(marker)).filter(AdminApi.Marker::marked).isPresent()) {
+            if (cluster.find(AdminApi.MARKER.at(marker))
+                    .filter(AdminApi.Marker::marked)
+                    .isPresent()) {
                 report.failed("jobs", "a restore has set the marker " + marker, wait);
             }
         }
@@ -293,7 +300,8 @@ final class MigrationChecks {
                     "finish the work on the store, and end its maintenance",
                     shell.pdctl("store maintenance end", id));
         }
-        for (StoreStatus store : StoreStatus.readListed(cluster.client())) { if (store.isOffline()) {
+        for (StoreStatus store : StoreStatus.readListed(cluster.client())) {
+            if (store.isOffline()) {
                 String id = store.idText();
                 report.failed(
                         "stores",
@@ -372,7 +380,8 @@ final class MigrationChecks {
                             + (services.isEmpty() ? "" : " with " + String.join(", ", services)),
                     "switch PD to its normal mode and stop the microservices");
         }
-        ConfigApi.Config config = cluster.settings(); String encryption = config.encryption();
+        ConfigApi.Config config = cluster.settings();
+        String encryption = config.encryption();
         if (!Set.of("", "plaintext").contains(encryption)) {
             report.failed(
                     "features",
@@ -406,9 +415,7 @@ final class MigrationChecks {
         }
         for (String name : cluster.list(SchedulingApi.SCHEDULERS)) {
             // The name of a scatter-range scheduler ends with the name of its range.
-            String type =
-                    name
-                            .replaceFirst("^scatter-range-.*", "scatter-range-scheduler");
+            String type = name.replaceFirst("^scatter-range-.*", "scatter-range-scheduler");
             if (type.equals(PdRelease.SPLIT_BUCKET_NAME)) {
                 report.warning(
                         "schedulers",
@@ -434,7 +441,8 @@ final class MigrationChecks {
                     "pd-node ignores block-safe-point-v1, and serves the v1 GC calls",
                     "stop the clients that must not advance the GC safe point");
         }
-        Map<String, Object> defaults = ClusterConfig.settings(cluster.get(ConfigApi.DEFAULTS.raw()));
+        Map<String, Object> defaults =
+                ClusterConfig.settings(cluster.get(ConfigApi.DEFAULTS.raw()));
         ClusterConfig.settings(cluster.config())
                 .forEach((name, value) -> {
                     boolean known =
@@ -501,7 +509,9 @@ final class MigrationChecks {
                 back
                         ? List.of("the audit log", "the roles of certificates")
                         : List.of("TiDB Dashboard"));
-        if (!back && cluster.settings().metric() != null && !cluster.settings().metric().address().isEmpty()) {
+        if (!back
+                && cluster.settings().metric() != null
+                && !cluster.settings().metric().address().isEmpty()) {
             lost.add("pushing metrics to a gateway");
         }
         report.warning(

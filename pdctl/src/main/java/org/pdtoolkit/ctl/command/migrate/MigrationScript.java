@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.api.MemberApi.Members;
-import org.pdtoolkit.api.MemberApi;
 import static org.pdtoolkit.ctl.cli.ShellCommands.quoted;
 
 import java.net.URI;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.cli.ShellCommands;
@@ -140,7 +140,7 @@ final class MigrationScript {
         String url = member.endpoints().get(0).toString();
         String host = ShellCommands.host(url);
         ConfigApi.Config own = Json.convert(ConfigApi.Config.class, config);
-String dataDir = own.dataDir();
+        String dataDir = own.dataDir();
         if (!member.name().matches("\\w[\\w.-]*") || host.isEmpty()) {
             throw unusable(
                     member, "its name or host cannot be part of a unit name or an ssh command");

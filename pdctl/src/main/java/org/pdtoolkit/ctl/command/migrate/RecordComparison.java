@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.ctl.command.migrate.ClusterRecord.Point;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import java.util.TreeSet;
 import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
+import org.pdtoolkit.ctl.command.migrate.ClusterRecord.Point;
 import org.pdtoolkit.units.PdRelease;
 
 /** Compares the {@link ClusterRecord} from before a move with the current one. */
@@ -24,8 +23,8 @@ final class RecordComparison {
 
     private final PdRelease release;
     private final ClusterRecord.Facts was;
-private final ClusterRecord.Facts is;
-private final Object before;
+    private final ClusterRecord.Facts is;
+    private final Object before;
     private final Map<String, Object> after;
     private final CheckReport report = new CheckReport("migrate verify");
 
@@ -34,16 +33,18 @@ private final Object before;
         this.release = PdRelease.parse(version).orElse(PdRelease.MASTER);
         this.before = before;
         this.after = after;
-was = Json.convert(ClusterRecord.Facts.class, before);
-is = Json.convert(ClusterRecord.Facts.class, after);
+        was = Json.convert(ClusterRecord.Facts.class, before);
+        is = Json.convert(ClusterRecord.Facts.class, after);
     }
 
     CheckReport run() {
         for (String section : after.keySet()) {
             switch (section) {
-                case ClusterRecord.CLUSTER_ID -> number(section, was.clusterId(), is.clusterId(), 0, "is still");
-                case ClusterRecord.TIMESTAMP -> number(section, was.timestamp(), is.timestamp(), 1, "went up to");
-case ClusterRecord.ID -> number(section, was.id(), is.id(), 1, "went up to");
+                case ClusterRecord.CLUSTER_ID ->
+                        number(section, was.clusterId(), is.clusterId(), 0, "is still");
+                case ClusterRecord.TIMESTAMP ->
+                        number(section, was.timestamp(), is.timestamp(), 1, "went up to");
+                case ClusterRecord.ID -> number(section, was.id(), is.id(), 1, "went up to");
                 case ClusterRecord.ROUTES -> routes();
                 case ClusterRecord.UNSTARTED -> unstartedMembers();
                 case ClusterRecord.UNREPORTED -> {}
@@ -115,7 +116,9 @@ case ClusterRecord.ID -> number(section, was.id(), is.id(), 1, "went up to");
         } else if (section.equals(ClusterRecord.SAFE_POINTS)) {
             // A release lists the GC worker's target; pd-node lists how far the services let it go.
             items.values().stream()
-                    .map(RecordComparison::point).filter(point -> point.expiredAt() != null).map(Point::safePoint)
+                    .map(RecordComparison::point)
+                    .filter(point -> point.expiredAt() != null)
+                    .map(Point::safePoint)
                     .min(Long::compareUnsigned)
                     .map(lowest -> new Point(lowest, null))
                     .ifPresent(lowest -> items.replace("service gc_worker", lowest));
@@ -124,8 +127,7 @@ case ClusterRecord.ID -> number(section, was.id(), is.id(), 1, "went up to");
     }
 
     private void items(String section) {
-        if (was.unreported().contains(section)
-                || is.unreported().contains(section)) {
+        if (was.unreported().contains(section) || is.unreported().contains(section)) {
             report.ok(section, "not compared: this release of pd-server does not report them");
         } else if (!(Json.fields(before).get(section) instanceof Map)) {
             report.failed(section, "not compared: the record lacks them", "use a complete record");
@@ -157,7 +159,9 @@ case ClusterRecord.ID -> number(section, was.id(), is.id(), 1, "went up to");
                     name -> !now.containsKey(name) && ReleaseChecks.lacksScheduler(release, name));
         }
         if (section.equals(ClusterRecord.MEMBERS)) {
-            names.removeIf(name -> was.members().containsKey(name) && is.unstarted().contains(was.members().get(name).peerUrls()));
+            names.removeIf(name ->
+                    was.members().containsKey(name)
+                            && is.unstarted().contains(was.members().get(name).peerUrls()));
         }
         boolean safePoints = section.equals(ClusterRecord.SAFE_POINTS);
         List<String> differences = new ArrayList<>();
@@ -220,19 +224,17 @@ case ClusterRecord.ID -> number(section, was.id(), is.id(), 1, "went up to");
         if (now == null) {
             long expiry = old.expiredAt() == null ? 0 : old.expiredAt();
             // A release lists no gc_worker before the first round of GC.
-            return expiry == 0
-                    ? old.safePoint() == 0
-                    : expiry <= Instant.now().getEpochSecond();
+            return expiry == 0 ? old.safePoint() == 0 : expiry <= Instant.now().getEpochSecond();
         }
         long before = old == null ? 0 : old.safePoint();
         return Long.compareUnsigned(now.safePoint(), before) >= 0;
     }
 
     private static Point point(Object tree) {
-return tree == null ? null : Json.convert(Point.class, tree);
-}
+        return tree == null ? null : Json.convert(Point.class, tree);
+    }
 
-private static String text(Object value) {
+    private static String text(Object value) {
         return value == null ? "absent" : Json.compact(value);
     }
 

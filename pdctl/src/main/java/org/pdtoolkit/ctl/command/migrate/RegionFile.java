@@ -15,9 +15,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
@@ -83,10 +85,7 @@ final class RegionFile {
                 }
             }
             write(out, new byte[0]);
-            write(
-                    out,
-                    Json.compact(new Trailer(routed.bounds()))
-                            .getBytes(StandardCharsets.UTF_8));
+            write(out, Json.compact(new Trailer(routed.bounds())).getBytes(StandardCharsets.UTF_8));
             out.flush();
             file.sync();
             file.commit();
@@ -101,7 +100,8 @@ final class RegionFile {
         List<Region> page = new ArrayList<>();
         cluster.client()
                 .read(
-                        "list the regions", route,
+                        "list the regions",
+                        route,
                         body -> {
                             page.clear();
                             RegionScan.parse(body, (region, count) -> page.add(region));
@@ -161,7 +161,8 @@ final class RegionFile {
         try (DataInputStream in = open()) {
             heartbeats(in).forEach(heartbeat -> {});
             return KeyRanges.of(
-                    Json.read(Trailer.class, new String(read(in), StandardCharsets.UTF_8)).routed());
+                    Json.read(Trailer.class, new String(read(in), StandardCharsets.UTF_8))
+                            .routed());
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -210,6 +211,6 @@ final class RegionFile {
         }
     }
 
-/** The end of the file: the bounds of the key ranges that had a region with a leader. */
-private record Trailer(List<String> routed) {}
+    /** The end of the file: the bounds of the key ranges that had a region with a leader. */
+    private record Trailer(List<String> routed) {}
 }

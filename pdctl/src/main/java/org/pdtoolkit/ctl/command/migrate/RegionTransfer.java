@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Summary;

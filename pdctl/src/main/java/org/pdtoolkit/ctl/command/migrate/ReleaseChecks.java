@@ -2,8 +2,9 @@ package org.pdtoolkit.ctl.command.migrate;
 
 import java.util.List;
 import java.util.Optional;
+import org.pdtoolkit.api.ResourceApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.PdRelease;
 

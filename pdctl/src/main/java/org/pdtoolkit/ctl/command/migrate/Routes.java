@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
 import java.util.List;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.LeaderRpc;

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -53,11 +54,16 @@ final class Tiup {
         }
         requireSuccess(list, result);
         record Hashes(String sha256) {}
-record Version(Hashes hashes) {}
-record Signed(Map<String, Map<String, Version>> platforms) {}
-record Manifest(Signed signed) {}
-Manifest manifest = Json.read(Manifest.class, JsonFile.read(home().resolve("manifests/pd.json").toString()).text());
-return Optional.ofNullable(manifest.signed.platforms.get(archive.platform())).map(versions -> versions.get(archive.version())).map(found -> found.hashes.sha256);
+        record Version(Hashes hashes) {}
+        record Signed(Map<String, Map<String, Version>> platforms) {}
+        record Manifest(Signed signed) {}
+        Manifest manifest =
+                Json.read(
+                        Manifest.class,
+                        JsonFile.read(home().resolve("manifests/pd.json").toString()).text());
+        return Optional.ofNullable(manifest.signed.platforms.get(archive.platform()))
+                .map(versions -> versions.get(archive.version()))
+                .map(found -> found.hashes.sha256);
     }
 
     boolean isPublished(TiupPackage archive) {

@@ -72,9 +72,8 @@ final class UnloadableRecords {
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             // The JVM may print notes before the result.
             String last = output.strip().lines().reduce("", (earlier, line) -> line);
-            if (process.onExit().join().exitValue() == 0
-                    && last.startsWith("[")
-                    ) { return Json.readList(Problem.class, last);
+            if (process.onExit().join().exitValue() == 0 && last.startsWith("[")) {
+                return Json.readList(Problem.class, last);
             }
             throw new IOException(program + " failed: " + output.strip());
         } finally {
@@ -96,6 +95,6 @@ final class UnloadableRecords {
         return "pd-node";
     }
 
-/** A record that pd-node would not load. */
-record Problem(String key, String reason, boolean blocksScheduling) {}
+    /** A record that pd-node would not load. */
+    record Problem(String key, String reason, boolean blocksScheduling) {}
 }

@@ -16,8 +16,8 @@ import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
+import org.pdtoolkit.ctl.model.Inspection;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -118,12 +118,37 @@ public record RecoverOptions(
     }
 
     private static Observed directory(String file, Inspection facts) {
-Inspection.Identity identity = facts.identity();
-long commit = facts.hardState() == null ? 0 : facts.hardState().commit();
-MemberReport report = new MemberReport(file, new MemberIdentity(identity.name(), Long.toUnsignedString(identity.memberId()), MemberIdentity.known(Long.toUnsignedString(identity.clusterId())), "", MemberIdentity.History.of(identity.history()), List.of(), List.of()), new MemberStates.Status(MemberStates.Role.UNREACHABLE, "", 0, commit, facts.applied().index(), null), false, facts.members().stream().map(RecoverOptions::listed).toList(), null, null);
-long term = Math.max(facts.log().lastTerm(), facts.log().baseTerm());
-return new Observed(report, new Observations.Log(term, facts.log().lastIndex(), commit), Observations.Service.NONE, identity.removed());
-}
+        Inspection.Identity identity = facts.identity();
+        long commit = facts.hardState() == null ? 0 : facts.hardState().commit();
+        MemberReport report =
+                new MemberReport(
+                        file,
+                        new MemberIdentity(
+                                identity.name(),
+                                Long.toUnsignedString(identity.memberId()),
+                                MemberIdentity.known(Long.toUnsignedString(identity.clusterId())),
+                                "",
+                                MemberIdentity.History.of(identity.history()),
+                                List.of(),
+                                List.of()),
+                        new MemberStates.Status(
+                                MemberStates.Role.UNREACHABLE,
+                                "",
+                                0,
+                                commit,
+                                facts.applied().index(),
+                                null),
+                        false,
+                        facts.members().stream().map(RecoverOptions::listed).toList(),
+                        null,
+                        null);
+        long term = Math.max(facts.log().lastTerm(), facts.log().baseTerm());
+        return new Observed(
+                report,
+                new Observations.Log(term, facts.log().lastIndex(), commit),
+                Observations.Service.NONE,
+                identity.removed());
+    }
 
     private static MemberReport.Listed listed(Inspection.Member member) {
         return new MemberReport.Listed(
@@ -136,9 +161,13 @@ return new Observed(report, new Observations.Log(term, facts.log().lastIndex(), 
 
     private static Inspection inspection(String file) {
         requireFile("--inspected", file, path -> !Files.isDirectory(path));
-        Inspection facts; try { facts = Json.read(Inspection.class, BomText.read(Path.of(file)));
+        Inspection facts;
+        try {
+            facts = Json.read(Inspection.class, BomText.read(Path.of(file)));
         } catch (CtlException | IOException e) {
-            facts = null; } if (facts == null || facts.identity() == null) {
+            facts = null;
+        }
+        if (facts == null || facts.identity() == null) {
             throw CtlException.usage(
                     file + " does not describe a member's data directory",
                     "write it with 'pd-node storage inspect DIR --format json'; a"

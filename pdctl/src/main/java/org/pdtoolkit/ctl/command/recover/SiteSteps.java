@@ -2,10 +2,16 @@ package org.pdtoolkit.ctl.command.recover;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.Named;
+import org.pdtoolkit.api.Omitted;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
@@ -121,27 +127,51 @@ final class SiteSteps {
     }
 
     private static SiteReplication stored(PdClient member, String clusterId) {
-record Config(@Named("replication-mode") ConfigApi.ReplicationMode mode) {}
-record State(String state, @Omitted @Unsigned long stateId) {}
-// The user may not be allowed to read keys.
-ConfigApi.ReplicationMode section = stored(Config.class, member, clusterId, "config").map(Config::mode).orElseGet(() -> Cancellation.orElse(() -> member.get("get the settings", ConfigApi.ALL).replicationMode(), null));
-SiteReplication mode = section == null ? SiteReplication.MAJORITY : ReplicationStatus.configured(SiteReplication.MAJORITY, section);
-if (!mode.enabled()) {
-return mode;
-}
-State state = stored(State.class, member, clusterId, "replication_mode/dr-auto-sync").orElse(new State("", 0));
-return ReplicationStatus.withStatus(mode, new ClusterApi.DrProgress("", state.state, state.stateId, false, false, 0, 0, 0), List.of());
-}
+        record Config(@Named("replication-mode") ConfigApi.ReplicationMode mode) {}
+        record State(String state, @Omitted @Unsigned long stateId) {}
+        // The user may not be allowed to read keys.
+        ConfigApi.ReplicationMode section =
+                stored(Config.class, member, clusterId, "config")
+                        .map(Config::mode)
+                        .orElseGet(() ->
+                                Cancellation.orElse(
+                                        () ->
+                                                member.get("get the settings", ConfigApi.ALL)
+                                                        .replicationMode(),
+                                        null));
+        SiteReplication mode =
+                section == null
+                        ? SiteReplication.MAJORITY
+                        : ReplicationStatus.configured(SiteReplication.MAJORITY, section);
+        if (!mode.enabled()) {
+            return mode;
+        }
+        State state =
+                stored(State.class, member, clusterId, "replication_mode/dr-auto-sync")
+                        .orElse(new State("", 0));
+        return ReplicationStatus.withStatus(
+                mode,
+                new ClusterApi.DrProgress("", state.state, state.stateId, false, false, 0, 0, 0),
+                List.of());
+    }
 
     /** Reads a record with a serializable Range, which needs no quorum. Returns null on failure. */
-    private static <T> Optional<T> stored(Class<T> type, PdClient member, String clusterId, String path) {
+    private static <T> Optional<T> stored(
+            Class<T> type, PdClient member, String clusterId, String path) {
         ProtoMessage request =
                 new ProtoMessage().with(1, "/pd/" + clusterId + "/" + path).with(7, 1);
         return Cancellation.orElse(
-                () -> Optional.of(Json.read(type, 
-                                new GrpcCall(member.connection())
-                                        .askAny("read " + path, "etcdserverpb.KV/Range", request)
-                                        .message(2)
-                                        .text(5))), Optional.empty());
+                () ->
+                        Optional.of(
+                                Json.read(
+                                        type,
+                                        new GrpcCall(member.connection())
+                                                .askAny(
+                                                        "read " + path,
+                                                        "etcdserverpb.KV/Range",
+                                                        request)
+                                                .message(2)
+                                                .text(5))),
+                Optional.empty());
     }
 }

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.recover;
 
-import org.pdtoolkit.api.MemberApi.MemberHealth;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,12 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -33,7 +33,6 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 /** Sends the requests of {@code recover}, and collects the observations for {@link Verdict}. */
 final class Survey {
     private static final String RAFT_STATE = "pd_server_etcd_state";
-
 
     private final Connection connection;
     private final Connection quick;
@@ -153,8 +152,9 @@ final class Survey {
     /** A leader of pd-server also responds "not bootstrapped" while it loads its stores. */
     private static boolean neverBootstrapped(PdClient client) {
         try {
-            ClusterApi.ClusterStatus status = client.get("get the cluster status", ClusterApi.STATUS);
-return status.raftBootstrapTime().startsWith("0001-") && !status.isInitialized();
+            ClusterApi.ClusterStatus status =
+                    client.get("get the cluster status", ClusterApi.STATUS);
+            return status.raftBootstrapTime().startsWith("0001-") && !status.isInitialized();
         } catch (CtlException e) {
             Cancellation.check();
             return false;
@@ -219,9 +219,11 @@ return status.raftBootstrapTime().startsWith("0001-") && !status.isInitialized()
         }
         List<NoResponse> alive = new ArrayList<>();
         try {
-            for (MemberHealth entry : MemberHealth.readLocal(clientOf(group.reports().get(0)))) {
+            for (MemberHealth entry :
+                    clientOf(group.reports().get(0))
+                            .getLocal("get the members", MemberApi.HEALTH)) {
                 for (String url : entry.clientUrls()) {
-                    if (doubtful.contains(url) && entry.healthy()) {
+                    if (doubtful.contains(url) && entry.health()) {
                         String message = url + " responds to another member, but not to pdctl";
                         alive.add(new NoResponse(url, NoResponse.Evidence.RUNNING, message, ""));
                     }

@@ -1,13 +1,15 @@
 package org.pdtoolkit.ctl.command.region;
 
-import org.pdtoolkit.api.HotApi.HotPeer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pdtoolkit.api.HotApi;
+import org.pdtoolkit.api.HotApi.HotPeer;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.HotspotTables;
@@ -17,7 +19,6 @@ import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.ctl.tidb.TableRanges;
 
 /** {@code hot}: shows current and past hotspots. */
@@ -45,7 +46,15 @@ public final class HotCommand {
                         CommandNode.command(
                                         "buckets",
                                         "Shows the hot buckets within regions.",
-                                        call -> ApiCommands.show(call, GET, HotApi.BUCKETS.query(filter(call, "region_id", "region id"))))
+                                        call ->
+                                                ApiCommands.show(
+                                                        call,
+                                                        GET,
+                                                        HotApi.BUCKETS.query(
+                                                                filter(
+                                                                        call,
+                                                                        "region_id",
+                                                                        "region id"))))
                                 .collected()
                                 .varargs("REGION...", "only these regions")
                                 .example("pdctl hot buckets 2"))
@@ -70,42 +79,60 @@ public final class HotCommand {
     }
 
     private static void showRegions(Invocation call, String name) {
-Route<HotApi.HotRegions> route = HotApi.REGIONS.at(name).query(filter(call, "store_id", "store id"));
-long limit = ListOptions.limit(call, 0, "pdctl hot write --limit 10");
-TableRanges table = TableOption.read(call);
-String body = call.client().call(GET, route).body() + "\n";
-if (table == null && limit == 0) {
-call.show(new TabularResponse(body, page -> HotspotTables.hotRegions(Json.read(route, body).hottest(), call.names())));
-return;
-}
-Set<Long> inTable = new HashSet<>();
-if (table != null) {
-table.scan(call.client(), region -> inTable.add(region.id()));
-}
-HotApi.HotRegions all = Json.read(route, body);
-List<HotPeer> hottest = all.hottest().stream().filter(peer -> table == null || inTable.contains(peer.regionId())).limit(limit == 0 ? Long.MAX_VALUE : limit).toList();
-Set<Long> ids = hottest.stream().map(HotPeer::regionId).collect(Collectors.toSet());
-call.show(new TabularResponse(Json.pretty(new Selection(only(all.asPeer(), ids), only(all.asLeader(), ids))), page -> HotspotTables.hotRegions(hottest, call.names())));
-}
+        Route<HotApi.HotRegions> route =
+                HotApi.REGIONS.at(name).query(filter(call, "store_id", "store id"));
+        long limit = ListOptions.limit(call, 0, "pdctl hot write --limit 10");
+        TableRanges table = TableOption.read(call);
+        String body = call.client().call(GET, route).body() + "\n";
+        if (table == null && limit == 0) {
+            call.show(
+                    new TabularResponse(
+                            body,
+                            page ->
+                                    HotspotTables.hotRegions(
+                                            Json.read(route, body).hottest(), call.names())));
+            return;
+        }
+        Set<Long> inTable = new HashSet<>();
+        if (table != null) {
+            table.scan(call.client(), region -> inTable.add(region.id()));
+        }
+        HotApi.HotRegions all = Json.read(route, body);
+        List<HotPeer> hottest =
+                all.hottest().stream()
+                        .filter(peer -> table == null || inTable.contains(peer.regionId()))
+                        .limit(limit == 0 ? Long.MAX_VALUE : limit)
+                        .toList();
+        Set<Long> ids = hottest.stream().map(HotPeer::regionId).collect(Collectors.toSet());
+        call.show(
+                new TabularResponse(
+                        Json.pretty(
+                                new Selection(only(all.asPeer(), ids), only(all.asLeader(), ids))),
+                        page -> HotspotTables.hotRegions(hottest, call.names())));
+    }
 
     /** Some of the hot regions, without the totals of their stores. */
-private record Selection(Map<String, Peers> asPeer, Map<String, Peers> asLeader) {}
+    private record Selection(Map<String, Peers> asPeer, Map<String, Peers> asLeader) {}
 
-private record Peers(int regionsCount, List<HotPeer> statistics) {}
+    private record Peers(int regionsCount, List<HotPeer> statistics) {}
 
-private static Map<String, Peers> only(Map<String, HotApi.HotStore> stores, Set<Long> regions) {
-Map<String, Peers> kept = new LinkedHashMap<>();
-stores.forEach((store, load) -> {
-List<HotPeer> peers = Stream.ofNullable(load).flatMap(one -> one.statistics().stream()).filter(peer -> regions.contains(peer.regionId())).toList();
-kept.put(store, new Peers(peers.size(), peers));
-});
-return kept;
-}
-
-
+    private static Map<String, Peers> only(Map<String, HotApi.HotStore> stores, Set<Long> regions) {
+        Map<String, Peers> kept = new LinkedHashMap<>();
+        stores.forEach((store, load) -> {
+            List<HotPeer> peers =
+                    Stream.ofNullable(load)
+                            .flatMap(one -> one.statistics().stream())
+                            .filter(peer -> regions.contains(peer.regionId()))
+                            .toList();
+            kept.put(store, new Peers(peers.size(), peers));
+        });
+        return kept;
+    }
 
     /** Returns the arguments as the values of a parameter. */
-private static String filter(Invocation call, String parameter, String what) {
-return call.arguments().stream().map(word -> parameter + "=" + Ids.decimal(word, what, "pdctl hot write 1")).collect(Collectors.joining("&"));
-}
+    private static String filter(Invocation call, String parameter, String what) {
+        return call.arguments().stream()
+                .map(word -> parameter + "=" + Ids.decimal(word, what, "pdctl hot write 1"))
+                .collect(Collectors.joining("&"));
+    }
 }

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -25,10 +26,7 @@ record RangeHolesView(String raw, TableNames names, boolean terminal) implements
         List<List<String>> rows = new ArrayList<>();
         for (List<String> keys : Json.read(RegionApi.HOLES, raw)) {
             String end = keys.get(1);
-            rows.add(
-                    List.of(
-                            names.start(keys.get(0)),
-                            end.isEmpty() ? "(end)" : names.key(end)));
+            rows.add(List.of(names.start(keys.get(0)), end.isEmpty() ? "(end)" : names.key(end)));
         }
         return new Table(List.of("START", "END"), rows);
     }

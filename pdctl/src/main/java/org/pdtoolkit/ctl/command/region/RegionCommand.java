@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -21,7 +23,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.model.RegionLists;
@@ -34,7 +35,6 @@ import org.pdtoolkit.schedule.region.Region;
 
 /** {@code region}: looks up and lists regions. */
 public final class RegionCommand {
-
 
     private static final String EXAMPLE = "pdctl region 2";
     private static final int SCAN = 1_024;
@@ -171,7 +171,7 @@ public final class RegionCommand {
     private static void holes(Invocation call) {
         call.show(
                 new RangeHolesView(
-                        get(call, REGIONS + "/range-holes").body() + "\n",
+                        get(call, RegionApi.HOLES).body() + "\n",
                         call.names(),
                         call.isForPeople()));
     }
@@ -218,7 +218,7 @@ public final class RegionCommand {
     private static String shortList(Invocation call) {
         byte[][] body = new byte[1][];
         new RegionLists(call.client(), call.flag("--no-forward"))
-                .body(REGIONS, in -> body[0] = in.readNBytes(LIST_BYTES_MAX));
+                .body(RegionApi.REGIONS, in -> body[0] = in.readNBytes(LIST_BYTES_MAX));
         return body[0].length == LIST_BYTES_MAX
                 ? null
                 : new String(body[0], StandardCharsets.UTF_8);
@@ -247,7 +247,10 @@ public final class RegionCommand {
 
     private static void byKey(Invocation call) {
         byte[] key = KeyArgument.parse(call, call.argument(0), call.option("--format"));
-        showOne(call, RegionApi.BY_KEY.atEncoded(Keys.urlEncode(key)), "PD knows no region that contains the key");
+        showOne(
+                call,
+                RegionApi.BY_KEY.atEncoded(Keys.urlEncode(key)),
+                "PD knows no region that contains the key");
     }
 
     /** Shows one region. PD's releases return null or a region 0 in place of an error. */
@@ -328,7 +331,9 @@ public final class RegionCommand {
         RegionView view = RegionView.of(call, null);
         Bytes from = Bytes.EMPTY;
         do {
-            Route<?> path = RegionApi.SCAN.query("key=" + Keys.urlEncode(from.toArray()) + "&limit=" + SCAN);
+            Route<?> path =
+                    RegionApi.SCAN.query(
+                            "key=" + Keys.urlEncode(from.toArray()) + "&limit=" + SCAN);
             String body = get(call, path).body();
             List<Region> regions = RegionScan.list(body);
             if (regions.isEmpty()) {
@@ -388,7 +393,8 @@ public final class RegionCommand {
         } else if (HISTOGRAMS.contains(problem)) {
             String usual = problem.equals("hist-size") ? "10" : "10000";
             List<String> words = call.arguments();
-            histogram(call, path.query("bound=" + (words.size() > 1 ? limit(words.get(1)) : usual)));
+            histogram(
+                    call, path.query("bound=" + (words.size() > 1 ? limit(words.get(1)) : usual)));
         } else {
             String body = get(call, path).body();
             showList(call, body, null);

@@ -9,6 +9,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.HealthNotes;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -16,8 +19,6 @@ import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -211,7 +212,7 @@ final class RegionListing {
     private void requirePeers(long store) {
         boolean[] found = {false};
         lists.read(
-                storePath(store),
+                RegionApi.OF_STORE.at(store),
                 region -> {
                     found[0] = true;
                     return false;
@@ -221,8 +222,6 @@ final class RegionListing {
             throw RegionCommand.unknownStore(Long.toUnsignedString(store));
         }
     }
-
-
 
     /** Lets the server select the regions. Returns false if it cannot, or if that gains nothing. */
     private boolean query(RegionSorter sorter) {
@@ -287,8 +286,7 @@ final class RegionListing {
                 && !hasFilter(call)) {
             complete = false;
             fromLists(
-                    List.of(
-                            RegionApi.TOP.at(order.measure.route()).query("limit=" + (limit + 1))),
+                    List.of(RegionApi.TOP.at(order.measure.route()).query("limit=" + (limit + 1))),
                     sorter::offer,
                     sorter);
         } else {
@@ -303,7 +301,8 @@ final class RegionListing {
                 .sum();
     }
 
-    private void fromLists(List<Route<RegionApi.Regions>> paths, Predicate<Region> wanted, RegionSorter sorter) {
+    private void fromLists(
+            List<Route<RegionApi.Regions>> paths, Predicate<Region> wanted, RegionSorter sorter) {
         Set<Long> seen = new HashSet<>();
         for (Route<?> path : paths) {
             noteIfCut(

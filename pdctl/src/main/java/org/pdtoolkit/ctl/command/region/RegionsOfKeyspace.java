@@ -43,8 +43,8 @@ final class RegionsOfKeyspace {
         List<String> words = call.arguments().subList(1, call.arguments().size());
         if (words.size() < 2) {
             String query =
-                    words.isEmpty() ? "" : "?limit=" + RegionCommand.signedLimit(words.get(0));
-            RegionCommand.regions(call, RegionCommand.REGIONS + "/keyspace/id/" + id + query);
+                    words.isEmpty() ? "" : "limit=" + RegionCommand.signedLimit(words.get(0));
+            RegionCommand.regions(call, RegionApi.OF_KEYSPACE.at(id).query(query));
             return;
         }
         if (!words.get(0).equals("table-id") || words.size() > 3) {
@@ -57,16 +57,15 @@ final class RegionsOfKeyspace {
         }
         long table = Long.parseLong(Ids.decimal(words.get(1), "table id", EXAMPLE));
         KeyspaceKeys keys = KeyspaceKeys.ofTable(id, table);
-        String path =
-                RegionCommand.REGIONS
-                        + "/key?key="
+        String query =
+                "key="
                         + segment(keys.start())
                         + "&end_key="
                         + segment(keys.end())
                         + (words.size() > 2
                                 ? "&limit=" + RegionCommand.signedLimit(words.get(2))
                                 : "");
-        RegionCommand.regions(call, path);
+        RegionCommand.regions(call, RegionApi.SCAN.query(query));
     }
 
     private static String segment(String hex) {

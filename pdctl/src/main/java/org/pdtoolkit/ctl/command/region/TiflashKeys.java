@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.region;
 
-import org.pdtoolkit.api.RegionApi.RegionInfo;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -8,6 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RegionApi.RegionInfo;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -61,8 +65,10 @@ final class TiflashKeys {
         String from = "";
         do {
             byte[] key = HexFormat.of().parseHex(from);
-            Route<RegionApi.Regions> page = RegionApi.SCAN.query("key=" + Keys.urlEncode(key) + "&limit=" + limit);
-List<RegionInfo> regions = Json.read(page, RegionCommand.get(call, page).body()).regions();
+            Route<RegionApi.Regions> page =
+                    RegionApi.SCAN.query("key=" + Keys.urlEncode(key) + "&limit=" + limit);
+            List<RegionInfo> regions =
+                    Json.read(page, RegionCommand.get(call, page).body()).regions();
             for (RegionInfo region : regions) {
                 if (open != null) {
                     results.add(result(call, open, region));

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -79,7 +81,11 @@ public final class OperatorCommand {
 
     private static void check(Invocation call) {
         List<String> words = call.arguments();
-        get(call, words.isEmpty() ? SchedulingApi.OPERATORS : SchedulingApi.OPERATOR.at(region(words.get(0))));
+        get(
+                call,
+                words.isEmpty()
+                        ? SchedulingApi.OPERATORS
+                        : SchedulingApi.OPERATOR.at(region(words.get(0))));
     }
 
     private static void get(Invocation call, Route<?> route) {
@@ -179,7 +185,8 @@ public final class OperatorCommand {
     }
 
     private static void add(Invocation call, Map<String, Object> body) {
-        Request write = new Request("add the operator", SchedulingApi.ADD_OPERATOR, Json.compact(body));
+        Request write =
+                new Request("add the operator", SchedulingApi.ADD_OPERATOR, Json.compact(body));
         // The response has no room for a warning, so a dry run asks for it.
         Object report =
                 call.isDryRun()
@@ -208,7 +215,10 @@ public final class OperatorCommand {
     private static boolean isCanceled(Invocation call, Object region) {
         Object latest =
                 Cancellation.orElse(
-                        () -> call.client().get("get the operator", SchedulingApi.OPERATOR.at(region)), "");
+                        () ->
+                                call.client()
+                                        .get("get the operator", SchedulingApi.OPERATOR.at(region)),
+                        "");
         return OperatorText.rows(latest).stream().anyMatch(row -> row.get(2).startsWith("cancel"));
     }
 

@@ -9,6 +9,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
@@ -65,7 +67,9 @@ final class OperatorHistoryCommand {
                             ? Instant.ofEpochSecond(Long.parseLong(typed))
                             : parser.parse("SINCE", typed);
         }
-        Route<List<String>> route = SchedulingApi.FINISHED_OPERATORS.query(typed == null ? "" : "from=" + since.getEpochSecond());
+        Route<List<String>> route =
+                SchedulingApi.FINISHED_OPERATORS.query(
+                        typed == null ? "" : "from=" + since.getEpochSecond());
         String body = "[]";
         CtlException failure = null;
         try {

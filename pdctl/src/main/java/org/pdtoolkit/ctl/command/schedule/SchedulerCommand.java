@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -22,13 +24,11 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.text.Durations;
 
 /** {@code scheduler}: lists, adds, removes, pauses and configures schedulers. */
 public final class SchedulerCommand {
-
 
     private static final String EVICT = "evict-leader-scheduler";
     private static final String GRANT = "grant-leader-scheduler";
@@ -206,7 +206,10 @@ public final class SchedulerCommand {
         body.put("store_id", storeId(store));
         if (call.client().get("get the schedulers", SchedulingApi.SCHEDULERS).contains(name)) {
             WriteResults.post(
-                    call, "add the store to the scheduler", SchedulingApi.SET_CONFIG.at(name), body);
+                    call,
+                    "add the store to the scheduler",
+                    SchedulingApi.SET_CONFIG.at(name),
+                    body);
         } else {
             create(call, body);
         }
@@ -284,9 +287,12 @@ public final class SchedulerCommand {
     }
 
     private static void delay(Invocation call, String seconds) {
-        
+
         WriteResults.post(
-                call, "pause the scheduler", SchedulingApi.PAUSE_SCHEDULER.at(call.argument(0)), Map.of("delay", new JsonNumber(seconds)));
+                call,
+                "pause the scheduler",
+                SchedulingApi.PAUSE_SCHEDULER.at(call.argument(0)),
+                Map.of("delay", new JsonNumber(seconds)));
     }
 
     private static CommandNode config() {
@@ -340,7 +346,7 @@ public final class SchedulerCommand {
     }
 
     private static void configure(Invocation call, String name, String action, List<String> words) {
-        
+
         switch (action) {
             case "set" -> {
                 Map<String, Object> body = new TreeMap<>();
@@ -350,14 +356,22 @@ public final class SchedulerCommand {
                 } else {
                     body.put(words.get(1), value(words.get(1), words.get(2)));
                 }
-                WriteResults.post(call, "change the scheduler settings", SchedulingApi.SET_CONFIG.at(name), body);
+                WriteResults.post(
+                        call,
+                        "change the scheduler settings",
+                        SchedulingApi.SET_CONFIG.at(name),
+                        body);
             }
             case "add-store" -> {
                 Map<String, Object> body = new TreeMap<>();
                 body.put("name", name);
                 body.put("store_id", storeId(words.get(1)));
                 requireRunning(call, name);
-                WriteResults.post(call, "add the store to the scheduler", SchedulingApi.SET_CONFIG.at(name), body);
+                WriteResults.post(
+                        call,
+                        "add the store to the scheduler",
+                        SchedulingApi.SET_CONFIG.at(name),
+                        body);
             }
             case "delete-store" -> {
                 String store = storeId(words.get(1)).text();
@@ -379,7 +393,8 @@ public final class SchedulerCommand {
     private static void showSettings(Invocation call, String name) {
         Response settings;
         try {
-            settings = call.client().call("get the scheduler settings", SchedulingApi.CONFIG.at(name));
+            settings =
+                    call.client().call("get the scheduler settings", SchedulingApi.CONFIG.at(name));
         } catch (CtlException e) {
             if (!name.equals(SHUFFLE_REGION)) {
                 requireRunning(call, name);
@@ -387,7 +402,8 @@ public final class SchedulerCommand {
             }
             // Fall back to the /roles endpoint, where older PD versions serve the settings of
             // shuffle-region-scheduler.
-            settings = call.client().call("get the scheduler settings", SchedulingApi.ROLES.at(name));
+            settings =
+                    call.client().call("get the scheduler settings", SchedulingApi.ROLES.at(name));
         }
         Object tree = name.equals(HOT_REGION) ? Json.parse(settings.body()) : null;
         if (tree instanceof Map<?, ?> map) {

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.schedule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
@@ -15,9 +16,9 @@ import org.pdtoolkit.ctl.render.View;
  */
 record SchedulerList(PdClient client, String raw) implements View {
 
-
     static SchedulerList read(PdClient client) {
-        return new SchedulerList(client, client.call("get the schedulers", SchedulingApi.SCHEDULERS).body() + "\n");
+        return new SchedulerList(
+                client, client.call("get the schedulers", SchedulingApi.SCHEDULERS).body() + "\n");
     }
 
     @Override
@@ -28,7 +29,8 @@ record SchedulerList(PdClient client, String raw) implements View {
     @Override
     public Table table() {
         List<String> names = Json.read(SchedulingApi.SCHEDULERS, raw);
-        List<String> paused = client.get("get the schedulers", SchedulingApi.SCHEDULERS.query("status=paused"));
+        List<String> paused =
+                client.get("get the schedulers", SchedulingApi.SCHEDULERS.query("status=paused"));
         List<String> unknown = new ArrayList<>();
         List<LeaderEvictions.Eviction> evictions =
                 LeaderEvictions.read(client, names, unknown::add);
@@ -47,6 +49,4 @@ record SchedulerList(PdClient client, String raw) implements View {
         }
         return new Table(List.of("SCHEDULER", "STATE", "EVICTED STORES"), rows);
     }
-
-
 }

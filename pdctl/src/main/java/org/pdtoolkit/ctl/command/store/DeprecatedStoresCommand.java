@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.store;
 
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -7,7 +8,6 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 
 /** {@code stores}: deprecated aliases of some {@code store} commands, kept for old scripts. */
 public final class DeprecatedStoresCommand {
-
 
     private DeprecatedStoresCommand() {}
 
@@ -17,7 +17,9 @@ public final class DeprecatedStoresCommand {
                         old(
                                         "show",
                                         "store",
-                                        call -> ApiCommands.show(call, "get the stores", StoreApi.STORES))
+                                        call ->
+                                                ApiCommands.show(
+                                                        call, "get the stores", StoreApi.STORES))
                                 .readsBundle()
                                 .with(
                                         old("limit", "store limit", StoreLimits::run)

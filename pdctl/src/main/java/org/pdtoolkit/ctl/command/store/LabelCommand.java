@@ -8,12 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.RegionStates;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.schedule.region.Region;
@@ -23,12 +26,14 @@ import org.pdtoolkit.schedule.store.Store;
 /** {@code label}: lists store labels and the isolation level of regions. */
 public final class LabelCommand {
 
-
     private LabelCommand() {}
 
     public static CommandNode node() {
         return ApiCommands.node(
-                        "label", "Lists the labels of all stores.", "get the labels", StoreApi.LABELS)
+                        "label",
+                        "Lists the labels of all stores.",
+                        "get the labels",
+                        StoreApi.LABELS)
                 .collected()
                 .example("pdctl label")
                 .with(

@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.Added;
+import org.pdtoolkit.api.Named;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.StateDirectory;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 
@@ -25,9 +27,10 @@ import org.pdtoolkit.ctl.render.Console;
  */
 final class RestartJournal implements AutoCloseable {
     /** The file. The start time is that before the restart; null until its command has run. */
-private record Saved(List<Item> stores) {}
+    private record Saved(List<Item> stores) {}
 
-private record Item(@Unsigned long storeId, @Added @Named("start_timestamp_before") Long start) {}
+    private record Item(
+            @Unsigned long storeId, @Added @Named("start_timestamp_before") Long start) {}
 
     private final Path file;
     private final FileChannel lock;
@@ -94,7 +97,9 @@ private record Item(@Unsigned long storeId, @Added @Named("start_timestamp_befor
                             + " without --resume");
         }
         try {
-            Json.read(Saved.class, Files.readString(file)).stores.forEach(item -> stores.put(item.storeId, item.start));
+            Json.read(Saved.class, Files.readString(file))
+                    .stores
+                    .forEach(item -> stores.put(item.storeId, item.start));
         } catch (IOException | CtlException e) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -144,7 +149,7 @@ private record Item(@Unsigned long storeId, @Added @Named("start_timestamp_befor
 
     private void save() {
         List<Item> items = new ArrayList<>();
-stores.forEach((id, start) -> items.add(new Item(id, start)));
+        stores.forEach((id, start) -> items.add(new Item(id, start)));
         try {
             if (items.isEmpty()) {
                 Files.deleteIfExists(file);

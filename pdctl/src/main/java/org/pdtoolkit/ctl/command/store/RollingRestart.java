@@ -6,7 +6,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -16,7 +17,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.RestartLease;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
-import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -69,7 +69,13 @@ final class RollingRestart {
             refusal =
                     refusal == null && !verdict.safe() ? OkToStopCommand.refusal(verdict) : refusal;
             for (StoreStatus store : group) {
-                results.add(new Result(step, store, verdict.safe() ? "would restart" : "not safe", verdict.reasons(), null));
+                results.add(
+                        new Result(
+                                step,
+                                store,
+                                verdict.safe() ? "would restart" : "not safe",
+                                verdict.reasons(),
+                                null));
             }
         }
         showResults();
@@ -194,20 +200,43 @@ final class RollingRestart {
     }
 
     /** The outcome for one store. A dry run has the reason, and a restart its duration. */
-private record Result(int step, @Unsigned long storeId, String address, String result, String engine, @Nullable String reason, @Nullable Long seconds) {
-Result(int step, StoreStatus store, String result, String reason, Long seconds) {
-this(step, store.id(), store.address(), result, store.info().kind().engine(), reason, seconds);
-}
-}
+    private record Result(
+            int step,
+            @Unsigned long storeId,
+            String address,
+            String result,
+            String engine,
+            @Nullable String reason,
+            @Nullable Long seconds) {
+        Result(int step, StoreStatus store, String result, String reason, Long seconds) {
+            this(
+                    step,
+                    store.id(),
+                    store.address(),
+                    result,
+                    store.info().kind().engine(),
+                    reason,
+                    seconds);
+        }
+    }
 
     private void showResults() {
-        call.show(
-                new TabularResponse(Json.pretty(Map.of("stores", results)), tree -> table()));
+        call.show(new TabularResponse(Json.pretty(Map.of("stores", results)), tree -> table()));
     }
 
     private Table table() {
-return new Table(List.of("STEP", "ID", "ADDRESS", "RESULT", "ENGINE"), results.stream().map(one -> List.of(Integer.toString(one.step), Long.toUnsignedString(one.storeId), one.address, one.result, one.engine)).toList());
-}
+        return new Table(
+                List.of("STEP", "ID", "ADDRESS", "RESULT", "ENGINE"),
+                results.stream()
+                        .map(one ->
+                                List.of(
+                                        Integer.toString(one.step),
+                                        Long.toUnsignedString(one.storeId),
+                                        one.address,
+                                        one.result,
+                                        one.engine))
+                        .toList());
+    }
 
     private static List<Long> ids(List<StoreStatus> stores) {
         return stores.stream().map(StoreStatus::id).toList();

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -30,7 +31,6 @@ import org.pdtoolkit.ctl.render.View;
 
 /** {@code store}: lists and deletes stores, and sets their labels and weights. */
 public final class StoreCommand {
-
 
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
     private static final List<String> CHECKED =
@@ -93,9 +93,12 @@ public final class StoreCommand {
             StoreListing listing = StoreListing.of(call);
             String body =
                     listing.apply(
-                            call.client().call("get the stores", StoreApi.STORES.query(states(call))).body());
+                            call.client()
+                                    .call("get the stores", StoreApi.STORES.query(states(call)))
+                                    .body());
             call.show(new StoreView(body, Set.of("state", "node_state")).withMaintenance(call));
-            StoreApi.Stores list = Json.read(StoreApi.STORES, body); RefusedStore.list(list).forEach(store -> call.note(store.finding()));
+            StoreApi.Stores list = Json.read(StoreApi.STORES, body);
+            RefusedStore.list(list).forEach(store -> call.note(store.finding()));
             UnregisteredStores unregistered = UnregisteredStores.of(list);
             if (!unregistered.ids().isEmpty()) {
                 call.note(unregistered.finding() + "; " + UnregisteredStores.RESTART);
@@ -104,7 +107,10 @@ public final class StoreCommand {
             throw CtlException.usage(
                     "--label and --sort cannot be combined with an id", "omit the id");
         } else {
-            String body = call.client().call("get the store", StoreApi.STORE.at(id(arguments.get(0)))).body();
+            String body =
+                    call.client()
+                            .call("get the store", StoreApi.STORE.at(id(arguments.get(0))))
+                            .body();
             call.show(new StoreView(body, Set.of("state")).withMaintenance(call));
         }
     }
@@ -253,7 +259,8 @@ public final class StoreCommand {
     }
 
     private static void cancel(Invocation call, String id) {
-        call.client().call("set store " + id + " to Up", StoreApi.SET_STATE.at(id).query("state=Up"));
+        call.client()
+                .call("set store " + id + " to Up", StoreApi.SET_STATE.at(id).query("state=Up"));
         call.success(Map.of("store_id", id));
     }
 
@@ -292,7 +299,11 @@ public final class StoreCommand {
         if (rewrite) {
             warnOfReservedLabels(call, labels.keySet());
         }
-        WriteResults.post(call, "set labels", StoreApi.SET_LABELS.at(id).query(rewrite ? "force=true" : ""), labels);
+        WriteResults.post(
+                call,
+                "set labels",
+                StoreApi.SET_LABELS.at(id).query(rewrite ? "force=true" : ""),
+                labels);
     }
 
     private static void warnOfReservedLabels(Invocation call, Set<String> kept) {
@@ -359,7 +370,8 @@ public final class StoreCommand {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("leader", weight(call.argument(1)));
         body.put("region", weight(call.argument(2)));
-        WriteResults.post(call, "set the weight", StoreApi.SET_WEIGHT.at(id(call.argument(0))), body);
+        WriteResults.post(
+                call, "set the weight", StoreApi.SET_WEIGHT.at(id(call.argument(0))), body);
     }
 
     private static JsonNumber weight(String text) {

@@ -3,12 +3,13 @@ package org.pdtoolkit.ctl.command.store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.preview.ChangePreview;
 import org.pdtoolkit.ctl.preview.Effect;
@@ -16,7 +17,6 @@ import org.pdtoolkit.ctl.text.Words;
 
 /** {@code store delete}: takes one or several stores offline. */
 final class StoreDeletion {
-
 
     private StoreDeletion() {}
 
@@ -27,7 +27,10 @@ final class StoreDeletion {
         List<String> ids = storeIds.stream().distinct().toList();
         List<Request> requests = new ArrayList<>();
         for (String id : ids) {
-            requests.add(new Request("delete store " + id, StoreApi.DELETE.at(id).query(destroyed ? "force=true" : "")));
+            requests.add(
+                    new Request(
+                            "delete store " + id,
+                            StoreApi.DELETE.at(id).query(destroyed ? "force=true" : "")));
         }
         call.predict(() -> ids.stream().map(id -> effect(call, id)).toList());
         call.stopIfDryRun(requests);
@@ -68,8 +71,7 @@ final class StoreDeletion {
             left += holdsReplicas && !named ? 1 : 0;
             tikv |= holdsReplicas && named;
         }
-        long wanted =
-                call.client().get("get the settings", ConfigApi.REPLICATION).maxReplicas();
+        long wanted = call.client().get("get the settings", ConfigApi.REPLICATION).maxReplicas();
         if (tikv && !destroyed && left < wanted) {
             throw new CtlException(
                     ExitCode.FAILED,

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.DependentValues;
@@ -92,7 +93,10 @@ final class StoreLimits {
         if (words.size() <= 1) {
             String query = type.isEmpty() ? "" : "type=" + type;
             ApiCommands.show(
-                    call, "get the store limits", StoreApi.LIMITS.query(query), HotspotTables::fromStoreToMetric);
+                    call,
+                    "get the store limits",
+                    StoreApi.LIMITS.query(query),
+                    HotspotTables::fromStoreToMetric);
             return;
         }
         JsonNumber rate = rate(words.removeLast());

@@ -1,9 +1,9 @@
 package org.pdtoolkit.ctl.command.store;
 
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -36,14 +36,22 @@ record StoreListing(List<List<Map.Entry<String, String>>> selectors, String orde
 
     /** Returns PD's list with only the selected stores, in order. */
     String apply(String body) {
-        if (isPlain()) { return body; } StoreApi.Stores list = Json.read(StoreApi.STORES, body); List<StoreApi.Store> stores = list.stores().stream().map(StoreStatus::new)
+        if (isPlain()) {
+            return body;
+        }
+        StoreApi.Stores list = Json.read(StoreApi.STORES, body);
+        List<StoreApi.Store> stores =
+                list.stores().stream()
+                        .map(StoreStatus::new)
                         .filter(this::isSelected)
                         .sorted(
                                 Comparator.comparingLong(
                                         store -> order == null ? 0 : -measure(store)))
                         .map(StoreStatus::item)
                         .toList();
-        return Json.pretty(new StoreApi.Stores(stores.size(), stores, list.unregisteredStores(), list.refusedStores()));
+        return Json.pretty(
+                new StoreApi.Stores(
+                        stores.size(), stores, list.unregisteredStores(), list.refusedStores()));
     }
 
     private boolean isSelected(StoreStatus store) {

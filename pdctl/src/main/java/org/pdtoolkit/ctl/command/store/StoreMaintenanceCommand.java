@@ -3,10 +3,11 @@ package org.pdtoolkit.ctl.command.store;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -98,18 +99,40 @@ final class StoreMaintenanceCommand {
     }
 
     private static void list(Invocation call) {
-Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
-List<Row> rows = StoreMaintenance.of(call.client()).list().values().stream().map(entry -> Row.of(entry, stores.get(entry.store()))).toList();
-call.show(new TabularResponse(Json.pretty(Map.of("stores", rows)), tree -> table(rows, call.client().now())));
-}
+        Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
+        List<Row> rows =
+                StoreMaintenance.of(call.client()).list().values().stream()
+                        .map(entry -> Row.of(entry, stores.get(entry.store())))
+                        .toList();
+        call.show(
+                new TabularResponse(
+                        Json.pretty(Map.of("stores", rows)),
+                        tree -> table(rows, call.client().now())));
+    }
 
-/** A store in maintenance. Its record may have been removed meanwhile. */
-private record Row(@Unsigned long storeId, String address, String state, long leaderCount, boolean restarted, String since, String expires, String who) {
-static Row of(Entry entry, StoreStatus store) {
-boolean known = store != null;
-return new Row(entry.store(), known ? store.address() : "", known ? store.state() : "", known ? store.leaderCount() : 0, known && store.startTime() != 0 && store.startTime() != entry.startTime(), Times.utc(entry.since()), entry.expires().map(Times::utc).orElse(null), entry.who());
-}
-}
+    /** A store in maintenance. Its record may have been removed meanwhile. */
+    private record Row(
+            @Unsigned long storeId,
+            String address,
+            String state,
+            long leaderCount,
+            boolean restarted,
+            String since,
+            String expires,
+            String who) {
+        static Row of(Entry entry, StoreStatus store) {
+            boolean known = store != null;
+            return new Row(
+                    entry.store(),
+                    known ? store.address() : "",
+                    known ? store.state() : "",
+                    known ? store.leaderCount() : 0,
+                    known && store.startTime() != 0 && store.startTime() != entry.startTime(),
+                    Times.utc(entry.since()),
+                    entry.expires().map(Times::utc).orElse(null),
+                    entry.who());
+        }
+    }
 
     private static Table table(List<Row> stores, Instant now) {
         List<List<String>> rows = new ArrayList<>();

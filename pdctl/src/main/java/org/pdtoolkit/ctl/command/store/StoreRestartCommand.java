@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.store;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -72,8 +72,7 @@ final class StoreRestartCommand {
         Duration limit = Poller.limit(call, MaintenanceSteps.DEFAULT_LIMIT);
         List<Long> named =
                 StoreSelection.isEmpty(call) ? List.of() : StoreSelection.read(call, EXAMPLE);
-        Members members =
-                call.client().members();
+        Members members = call.client().members();
         Map<Long, StoreStatus> all = StoreStatus.readAll(call.client());
         try (RestartJournal journal =
                 RestartJournal.open(call.session().console(), members.clusterId())) {

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Colors;
@@ -35,6 +34,7 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
     StoreView withMaintenance(Invocation call) {
         return new StoreView(
                 body,
+                single,
                 hidden,
                 () -> StoreMaintenance.listIfPossible(call.failFastClient()).keySet());
     }
@@ -53,11 +53,7 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
         }
         Map<String, Object> kept = new LinkedHashMap<>();
         map.forEach((name, value) -> {
-            if (name.equals("store") && value instanceof Map<?, ?> store) {
-                Map<Object, Object> rest = new LinkedHashMap<>(store);
-                rest.keySet().removeAll(hidden);
-                kept.put("store", rest);
-            } else {
+            if (!hidden.contains(name)) {
                 kept.put(name.toString(), without(value));
             }
         });
@@ -67,14 +63,14 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
     /** Adds the sizes as numbers. They have the precision of PD's text, about four digits. */
     @Override
     public Map<String, Object> extraColumns(Object record) {
-        Map<String, Object> columns = new LinkedHashMap<>();
-        for (String name : List.of("capacity", "available", "used_size")) {
-            String size = new StoreStatus(record).size(name);
-            if (!size.isEmpty()) {
-                columns.put("status." + name + "_bytes", Math.round(Sizes.bytes(size)));
-            }
-        }
-        return columns;
+        StoreApi.StoreStatistics status = Json.convert(StoreApi.Store.class, record).status();
+        return Map.of(
+                "status.capacity_bytes",
+                Math.round(Sizes.bytes(status.capacity())),
+                "status.available_bytes",
+                Math.round(Sizes.bytes(status.available())),
+                "status.used_size_bytes",
+                Math.round(Sizes.bytes(status.usedSize())));
     }
 
     /** Moves the labels, and if necessary the address, to a second line on a narrow screen. */
@@ -116,33 +112,36 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
 
     @Override
     public Table table() {
-        Object tree = Json.parse(body);
-
+        StoreApi.Stores list =
+                single
+                        ? new StoreApi.Stores(
+                                1, List.of(Json.read(StoreApi.STORE, body)), null, List.of())
+                        : Json.read(StoreApi.STORES, body);
         Set<Long> marked = inMaintenance.get();
         List<List<String>> rows = new ArrayList<>();
-        for (StoreStatus store : StoreStatus.list(tree)) {
+        for (StoreStatus store : list.stores().stream().map(StoreStatus::new).toList()) {
             rows.add(
                     List.of(
                             store.idText(),
                             store.state() + (marked.contains(store.id()) ? ", maintenance" : ""),
                             Long.toString(store.leaderCount()),
                             Long.toString(store.regionCount()),
-                            store.size("used_size"),
-                            store.size("available"),
+                            store.status().usedSize(),
+                            store.status().available(),
                             store.address(),
                             String.join(",", store.labelTexts())));
         }
-        for (Object store : Json.list(tree, "unregistered_stores")) {
-            String regions = Long.toString(JsonNumbers.unsigned(store, "region_count"));
+        for (StoreApi.UnregisteredStore store : list.unregistered()) {
+            String regions = Long.toString(store.regionCount());
             rows.add(
                     List.of(
-                            Json.text(store, "id"),
+                            Long.toUnsignedString(store.id()),
                             "Unregistered",
                             "",
                             regions,
                             "",
                             "",
-                            Json.text(store, "source_address"),
+                            store.sourceAddress(),
                             ""));
         }
         return new Table(

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.live;
 
-import org.pdtoolkit.api.MemberApi.Members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.PdServer;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Connection;
