@@ -14,7 +14,7 @@ class AllocatorTest {
     private static final String TO_PD2 =
             "POST /pd/api/v1/tso/allocator/transfer/pd2?dcLocation=dc-1";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

@@ -22,7 +22,7 @@ class AuditTest {
                         {"field":"roles","before":["a"],"after":["a","b"]}]}
             """;
 
-    @AutoClose private final PdServer pd = PdServer.start();
+    @AutoClose private final PdServer pd = PdServer.abbreviated();
 
     private Cli run(String line) {
         return Cli.run(("-u " + pd.url() + " -o table " + line).split(" "));

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChangePreviewTest {
     private static final String API = "GET /pd/api/v1/";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @BeforeEach
     void serve() {

@@ -23,7 +23,7 @@ class ClusterNamesTest {
                     labels      | v1/labels             | [{"key":"a"},{"key":"a"}] | a
                     """)
     void namesWhatPdHas(String kind, String page, String body, String names) {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on("GET /pd/api/" + page, 200, body);
             pd.on("GET /pd/api/v1/config/replicate", 200, "{}");
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ColourTest {
     private static final String ESCAPE = "\u001b";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @BeforeEach
     void serve() {

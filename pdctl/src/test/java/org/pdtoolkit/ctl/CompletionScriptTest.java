@@ -114,7 +114,7 @@ class CompletionScriptTest {
     /** All shells get their names from {@code NamesCommand}. */
     @Test
     void namesWithControlCharactersAreNotOffered() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             String rules =
                     Stream.of("u001b[31m", "u009b", "r", "n", "t", "u202e")
                             .map(control -> "{\"id\":\"a\\" + control + "b\"},")
@@ -127,7 +127,7 @@ class CompletionScriptTest {
 
     @Test
     void labelKeysIncludeTheLocationLabelsThatNoStoreHasYet() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on("GET /pd/api/v1/labels", 200, "[{\"key\":\"zone\",\"value\":\"z1\"}]")
                     .on(
                             "GET /pd/api/v1/config/replicate",

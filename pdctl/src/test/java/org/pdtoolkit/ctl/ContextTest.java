@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests contexts and the precedence of flags, environment and configuration file. */
 class ContextTest {
-    private final PdServer tokyo = PdServer.start();
-    private final PdServer osaka = PdServer.start();
-    private final PdServer other = PdServer.start();
+    private final PdServer tokyo = PdServer.abbreviated();
+    private final PdServer osaka = PdServer.abbreviated();
+    private final PdServer other = PdServer.abbreviated();
 
     @TempDir Path home;
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CredentialsTest {
     private static final String PASSWORD = "pä ss:\"w\\";
 
-    private final PdServer prod = PdServer.start().on("GET /pd/api/v1/cluster", 200, "{}");
-    private final PdServer other = PdServer.start().on("GET /pd/api/v1/cluster", 200, "{}");
+    private final PdServer prod = PdServer.abbreviated().on("GET /pd/api/v1/cluster", 200, "{}");
+    private final PdServer other = PdServer.abbreviated().on("GET /pd/api/v1/cluster", 200, "{}");
 
     @TempDir Path home;
 

@@ -36,7 +36,7 @@ class DestructiveCommandsTest {
 
     private static final String PARTIAL = "?partial=true";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

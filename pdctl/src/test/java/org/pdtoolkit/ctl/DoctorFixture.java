@@ -23,7 +23,7 @@ abstract class DoctorFixture {
     static final Pattern UNAVAILABLE =
             Pattern.compile("not checked: (pd-server does not report|cannot get the GC state)");
 
-    final PdServer pd = PdServer.start();
+    final PdServer pd = PdServer.abbreviated();
 
     /** The responses by path, in JSON with single quotes. A number in front is the status. */
     final Map<String, String> responses = new HashMap<>();

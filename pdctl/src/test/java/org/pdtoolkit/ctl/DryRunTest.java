@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that {@code --dry-run} prints the write request and sends only reads. */
 class DryRunTest {
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

@@ -16,7 +16,7 @@ class ElectionsTest {
 
     @Test
     void showsWhyEachElectionTookPlaceAndHowLong() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on(ELECTIONS, 200, HISTORY);
             String table = Cli.run("-u", pd.url(), "member", "history", "-o", "table").out();
             assertTrue(table.matches("(?s).*Z +pd2 +pd1 +gone +1200 +3 +9.*"), table);
@@ -25,7 +25,7 @@ class ElectionsTest {
 
     @Test
     void saysThatAnotherServerKeepsNone() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on(ELECTIONS, 404, "404 page not found");
             Cli cli = Cli.run("-u", pd.url(), "member", "history");
             assertEquals(1, cli.exit());

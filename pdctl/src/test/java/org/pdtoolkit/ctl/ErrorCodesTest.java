@@ -16,7 +16,7 @@ class ErrorCodesTest {
     private static final String STORE = "GET /pd/api/v1/store/9";
     private static final String MISSING = "\"[PD:core:ErrStoreNotFound]store 9 not found\"";
 
-    private final PdServer pd = PdServer.start().on(STORE, 404, MISSING);
+    private final PdServer pd = PdServer.abbreviated().on(STORE, 404, MISSING);
 
     @AfterEach
     void stop() {

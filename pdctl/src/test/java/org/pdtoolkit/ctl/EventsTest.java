@@ -34,7 +34,7 @@ class EventsTest {
 
     /** Returns a mock cluster whose state never changes. */
     private static PdServer quiet() {
-        return PdServer.start()
+        return PdServer.abbreviated()
                 .on(API + "health", 200, "[]")
                 .on(API + "hotspot/stores", 200, "{}")
                 .on(API + "hotspot/regions/write", 200, "{}")

@@ -14,7 +14,7 @@ import org.pdtoolkit.ctl.render.SafeText;
 /** Tests what a new user types first: times, durations, defaults and guessed commands. */
 class EverydayTasksTest {
     private static final String CONFIG = "/pd/api/v1/config";
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailedConnectTest {
     private static final String CLUSTER = "{\"id\":1}\n";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
     private final String down = PdServer.unusedUrl();
 
     @TempDir Path home;

@@ -25,7 +25,7 @@ class FailingCallsTest {
                     "GET /pd/api/v1/schedulers", "[\"evict-leader-scheduler\"]",
                     "GET /pd/api/v1/config/replicate", "{\"max-replicas\": 3}");
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

@@ -23,7 +23,7 @@ class FormatsTest {
             {"id":6,"start_key":"74E5","end_key":"","epoch":{"version":3},"peers":[],"cpu":1.50}]}
             """;
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @BeforeEach
     void serve() {

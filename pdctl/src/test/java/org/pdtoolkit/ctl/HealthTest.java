@@ -37,7 +37,7 @@ class HealthTest {
             body.append(number == 1 ? "[" : ",").append("{\"name\":\"pd").append(number);
             body.append("\",\"health\":").append(health).append('}');
         }
-        try (PdServer pd = PdServer.start().on(HEALTH, 200, body + "]")) {
+        try (PdServer pd = PdServer.abbreviated().on(HEALTH, 200, body + "]")) {
             Cli cli =
                     flag == null
                             ? Cli.run("-u", pd.url(), "health")
@@ -51,7 +51,7 @@ class HealthTest {
 
     @Test
     void aReadWaitsWhileTheLeadershipChangesHands() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on("GET /pd/api/v1/leader", 503, "no leader")
                     .on("GET /pd/api/v1/leader", 503, "no leader")
                     .on("GET /pd/api/v1/leader", 503, "no leader")
@@ -67,7 +67,7 @@ class HealthTest {
 
     @Test
     void itWaitsNoLongerThanTheTimeLimit() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on("GET /pd/api/v1/leader", 503, "no leader");
 
             Map<String, String> otherwise = Map.of("PDCTL_TIMEOUT", "1h", "PD_ADDR", pd.url());
@@ -80,7 +80,7 @@ class HealthTest {
 
     @Test
     void pingSendsOneWarmUpRequest() {
-        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/ping", 200, "")) {
+        try (PdServer pd = PdServer.abbreviated().on("GET /pd/api/v1/ping", 200, "")) {
             Cli cli = Cli.run("-u", pd.url(), "ping", "-o", "json");
 
             assertEquals(0, cli.exit(), cli.err());

@@ -40,8 +40,8 @@ class HotMapTest {
     private static final List<String> TABLES = List.of("t45", "t46", "t46_i2", "t47");
     private static final long HOT = 4 << 20;
 
-    private final PdServer pd1 = PdServer.start();
-    private final PdServer pd2 = PdServer.start();
+    private final PdServer pd1 = PdServer.abbreviated();
+    private final PdServer pd2 = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

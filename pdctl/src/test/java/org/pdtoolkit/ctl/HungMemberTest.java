@@ -33,8 +33,8 @@ class HungMemberTest {
     private static final String PING = "GET /pd/api/v1/ping";
     private static final String QUORUM = "GET /health?exclude=NOSPACE";
 
-    private final PdServer first = PdServer.start();
-    private final PdServer second = PdServer.start();
+    private final PdServer first = PdServer.abbreviated();
+    private final PdServer second = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

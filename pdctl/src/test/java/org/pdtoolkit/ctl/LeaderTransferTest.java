@@ -16,7 +16,7 @@ class LeaderTransferTest {
     private static final String TO_PD2 = "POST /pd/api/v1/leader/transfer/pd2";
     private static final String RESIGN = "POST /pd/api/v1/leader/resign";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

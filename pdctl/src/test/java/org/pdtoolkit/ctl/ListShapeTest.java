@@ -189,7 +189,7 @@ class ListShapeTest {
     void aCommandPrintsItsColumns(String line, String page, String body, String row) {
         String path = line.replaceAll(" (\\d|--.*)", "");
         String header = String.join(",", ListColumns.of(path).orElseThrow().all().subList(0, 2));
-        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/" + page, 200, body)) {
+        try (PdServer pd = PdServer.abbreviated().on("GET /pd/api/v1/" + page, 200, body)) {
             Cli cli =
                     Cli.run((line + " -u " + pd.url() + " -o csv --columns " + header).split(" "));
 
@@ -245,7 +245,7 @@ class ListShapeTest {
                 "version":"8.5.0","state_name":"Down"},STATUS}]}
                 """
                         .replace("STATUS", "\"status\":{\"leader_count\":0,\"region_count\":0}");
-        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/stores", 200, stores)) {
+        try (PdServer pd = PdServer.abbreviated().on("GET /pd/api/v1/stores", 200, stores)) {
             assertEquals(
                     List.of("8.5.0", "8.5.0"),
                     run(pd, "store -o tsv --no-headers")
@@ -266,7 +266,7 @@ class ListShapeTest {
                 {"name":"a","member_id":10}],
                 "leader":{"name":"a"},"etcd_leader":{"name":"a"}}
                 """;
-        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/members", 200, members)) {
+        try (PdServer pd = PdServer.abbreviated().on("GET /pd/api/v1/members", 200, members)) {
             assertEquals(
                     "member_id,role,id_hex\n11,follower,b\n12,follower,c\n10,leader,a\n",
                     run(pd, "member -o csv --columns member_id,role,id_hex"));
@@ -280,7 +280,7 @@ class ListShapeTest {
                 {"as_peer":{"1":{"statistics":[{"region_id":7,"flow_bytes":1},
                 {"region_id":8,"flow_bytes":2}]}}}
                 """;
-        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/hotspot/regions/write", 200, hot)) {
+        try (PdServer pd = PdServer.abbreviated().on("GET /pd/api/v1/hotspot/regions/write", 200, hot)) {
             assertEquals(
                     "region,bytes_s\n8,2\n7,1\n",
                     run(pd, "hot write -o csv --columns region,bytes_s"));
@@ -290,7 +290,7 @@ class ListShapeTest {
     @Test
     void aResultThatIsNoListHasARowForEachField() {
         try (PdServer pd =
-                PdServer.start()
+                PdServer.abbreviated()
                         .on(
                                 "GET /pd/api/v1/config/schedule",
                                 200,

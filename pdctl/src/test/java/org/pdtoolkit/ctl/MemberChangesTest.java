@@ -225,7 +225,7 @@ vv   | tso now --dry-run                           | 0 | would get a timestamp
 
     @Test
     void anUpdateDoesNotTakeATimeoutForAnOldRelease() {
-        try (PdServer slow = PdServer.start().stall("GET /pd/api/v1/admin/peers")) {
+        try (PdServer slow = PdServer.abbreviated().stall("GET /pd/api/v1/admin/peers")) {
             Cli update =
                     Cli.run("-u", slow.url(), "--timeout", "300ms", "member", "update", "--all");
             assertTrue(update.err().contains("cannot get the peer connections"), update.err());
@@ -297,7 +297,7 @@ vv   | tso now --dry-run                           | 0 | would get a timestamp
 
     @Test
     void aMemberThatFailsItsReadinessProbeHasNotCaughtUp() {
-        try (PdServer member = PdServer.start()) {
+        try (PdServer member = PdServer.abbreviated()) {
             String one =
                     "{\"name\":\"pd1\",\"health\":true,\"client_urls\":[\"" + member.url() + "\"]}";
             member.on(
@@ -319,7 +319,7 @@ vv   | tso now --dry-run                           | 0 | would get a timestamp
     @ParameterizedTest
     @CsvSource({"wait ready --caught-up, 0", "log, 9", "log debug pd2, 4"})
     void aMemberWithoutClientUrlsIsNoUsageError(String line, int exit) {
-        try (PdServer member = PdServer.start()) {
+        try (PdServer member = PdServer.abbreviated()) {
             String urls = ",\"health\":true,\"client_urls\":[\"" + member.url() + "\"]}";
             String first = "{\"name\":\"pd1\"" + urls;
             String both = first + ",{\"name\":\"pd2\"" + urls;

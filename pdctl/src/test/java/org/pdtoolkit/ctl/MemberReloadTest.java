@@ -20,8 +20,8 @@ class MemberReloadTest {
     private static final String HEALTH = "GET /pd/api/v1/health";
     private static final String PREVIEW = "GET /pd/api/v1/admin/reload";
 
-    private final PdServer pd1 = PdServer.start();
-    private final PdServer pd2 = PdServer.start();
+    private final PdServer pd1 = PdServer.abbreviated();
+    private final PdServer pd2 = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

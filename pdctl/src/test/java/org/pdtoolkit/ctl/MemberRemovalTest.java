@@ -15,7 +15,7 @@ class MemberRemovalTest {
     private static final String PD3 = "DELETE /pd/api/v1/members/name/pd3";
     private static final String REMOVED = "\"removed, pd: pd3\"\n";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

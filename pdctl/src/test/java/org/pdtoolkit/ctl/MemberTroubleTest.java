@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl;
 
+import org.pdtoolkit.api.RaftApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,8 +25,8 @@ import org.pdtoolkit.ctl.render.Console;
 class MemberTroubleTest {
     private static final String API = "GET /pd/api/v1/";
 
-    private final PdServer first = PdServer.start();
-    private final PdServer second = PdServer.start();
+    private final PdServer first = PdServer.abbreviated();
+    private final PdServer second = PdServer.abbreviated();
 
     @AfterEach
     void stop() {
@@ -51,7 +52,7 @@ class MemberTroubleTest {
         second.on(API + "members", 200, members("pd2"))
                 .on(API + "health", 200, "[]")
                 .on(API + "stores", 500, "ErrNotBootstrapped")
-                .on("GET " + MemberIdentity.PATH, 200, "{\"cluster_id\":\"7312605321862345678\"}");
+                .on("GET " + RaftApi.IDENTITY.path(), 200, "{\"cluster_id\":\"7312605321862345678\"}");
         // The reader leaves once it has seen the note.
         OutputStream screen =
                 new OutputStream() {

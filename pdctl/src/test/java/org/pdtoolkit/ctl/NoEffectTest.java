@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NoEffectTest {
     private static final String API = " /pd/api/v1/";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

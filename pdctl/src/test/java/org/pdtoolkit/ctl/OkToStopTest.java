@@ -24,7 +24,7 @@ class OkToStopTest {
     private static final String SWAP =
             ", promote learner " + PEER_4 + " to voter, demote voter peer 2 on store 2 to learner}";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
     private String statusOfStore3 = "";
 
     @AfterEach
@@ -51,7 +51,7 @@ class OkToStopTest {
                                     labels.get(id - 1),
                                     id == 3 ? statusOfStore3 : ""));
         }
-        serve("GET " + StoreStatus.PATH, "{'stores':" + all + "}");
+        serve("GET " + StoreStatus.ALL.path(), "{'stores':" + all + "}");
     }
 
     private void serve(String request, String json) {

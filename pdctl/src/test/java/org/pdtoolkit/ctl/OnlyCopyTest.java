@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl;
 
+import org.pdtoolkit.api.RaftApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,7 +24,7 @@ class OnlyCopyTest {
     private static final String API = "GET /pd/api/v1/";
 
     private final List<PdServer> members =
-            List.of(PdServer.start(), PdServer.start(), PdServer.start());
+            List.of(PdServer.abbreviated(), PdServer.start(), PdServer.start());
 
     @BeforeEach
     void serve() {
@@ -50,7 +51,7 @@ class OnlyCopyTest {
                     """
                             .formatted(damaged ? 310 : 9, damaged ? 0 : 1, id == 2 ? 1 : 0);
             members.get(id - 1)
-                    .on("GET " + MemberIdentity.PATH, 200, identity)
+                    .on("GET " + RaftApi.IDENTITY.path(), 200, identity)
                     .on("GET /metrics", 200, metrics)
                     .on(API + "health", 200, health.toString());
         }

@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.client.Json;
 
 /** Tests output formats, terminal detection and stream errors. */
 class OutputTest {
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

@@ -24,7 +24,7 @@ class PdCtlLinesTest {
              "replication": {"max-replicas": 3}, "keyspace": {"wait-region-split": true}}
             """;
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @BeforeEach
     void serve() {

@@ -171,7 +171,7 @@ class PdReleasesTest {
                             .replaceAll("(\"deploy_path\": \")[^\"]*", "$1");
             lines.add(route + " " + response.status() + " " + body);
         }
-        String version = pd.client().members().members().get(0).version();
+        String version = pd.client().members().members().get(0).binaryVersion();
         String series = PdRelease.parse(version).orElseThrow().series();
         Files.write(Files.createDirectories(SAMPLES).resolve(series + ".txt"), lines);
     }

@@ -46,7 +46,8 @@ public final class PdServer implements AutoCloseable {
     private final List<String> requests = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private volatile String lastAuthorization;
+    private volatile boolean completes;
+private volatile String lastAuthorization;
     private volatile Map<String, String> headers = Map.of();
 
     private PdServer(HttpServer server, String scheme) {
@@ -57,7 +58,14 @@ public final class PdServer implements AutoCloseable {
         server.start();
     }
 
-    public static PdServer start() {
+    /** Starts a server that completes its responses; see {@link Abbreviated}. */
+public static PdServer abbreviated() {
+PdServer server = start();
+server.completes = true;
+return server;
+}
+
+public static PdServer.abbreviated() {
         try {
             HttpServer server = HttpServer.create();
             bind(server);
@@ -130,7 +138,7 @@ public final class PdServer implements AutoCloseable {
     /** Adds a response that is held back until the {@code gate} latch is released. */
     public PdServer on(String methodAndPath, CountDownLatch gate, int status, String body) {
         replies.computeIfAbsent(methodAndPath, k -> new ArrayDeque<>())
-                .add(new Reply(gate, status, body));
+                .add(new Reply(gate, status, completes && status == 200 ? Abbreviated.response(methodAndPath, body) : body));
         return this;
     }
 

@@ -10,7 +10,7 @@ class RangeHolesTest {
     @ParameterizedTest
     @ValueSource(strings = {"null", "[]"})
     void onlyATerminalGetsASentence(String response) {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on("GET /pd/api/v1/regions/range-holes", 200, response);
             String[] command = {"-u", pd.url(), "region", "range-holes", "-o", "table"};
             Cli piped = Cli.run(command);

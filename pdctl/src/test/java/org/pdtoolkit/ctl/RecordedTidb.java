@@ -17,8 +17,8 @@ import org.pdtoolkit.ctl.client.JsonNumbers;
  * schema, and records them.
  */
 final class RecordedTidb implements AutoCloseable {
-    final PdServer pd = PdServer.start();
-    final PdServer tidb = PdServer.start();
+    final PdServer pd = PdServer.abbreviated();
+    final PdServer tidb = PdServer.abbreviated();
 
     /** The rows of {@code tikv_region_status} by table: database, table, regions and MiB. */
     final List<String> regionStatus = new ArrayList<>();

@@ -79,7 +79,7 @@ class RecoverTest {
                                 state.contains("learner") ? 1 : 0,
                                 state.matches(".* (follower|leader)") ? 1 : 0,
                                 state.contains("leader") ? 1 : 0);
-        PdServer server = PdServer.start().on("GET /metrics", 200, metrics);
+        PdServer server = PdServer.abbreviated().on("GET /metrics", 200, metrics);
         if (pdNode) {
             server.on(API + "admin/identity", 200, "{}");
         }
@@ -332,7 +332,7 @@ class RecoverTest {
                  {"info":"Unsafe recovery Finished","time":"2026-01-02 03:04:09.000",
                   "details":["affected table ids: 45"]}]\
                 """;
-        PdServer pd = PdServer.start().on(SHOW, 200, body);
+        PdServer pd = PdServer.abbreviated().on(SHOW, 200, body);
         servers.add(pd);
         String[] words = {"-u", pd.url(), "unsafe", "remove-failed-stores", "show"};
         assertEquals(body + "\n", Cli.run(words).out());

@@ -32,7 +32,7 @@ class RegionFiltersTest {
     private static final String API = "GET /pd/api/v1/";
     private static final int STORES = 7;
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     /** A region whose first store leads. Ten regions in a row make a table. */
     private record Sample(

@@ -19,7 +19,7 @@ class RegionMapTest {
     /** The lowest generated key. Starting here gives every key exactly eight hex digits. */
     private static final int FIRST_KEY = 0x10000000;
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @BeforeEach
     void serve() {
@@ -126,7 +126,7 @@ class RegionMapTest {
             String key = i == 0 ? "" : Integer.toHexString(FIRST_KEY + i);
             body.append(region(key, 1 + i % 2, i % 96, i % 7));
         }
-        try (PdServer large = PdServer.start().on("GET /pd/api/v1/regions", 200, body + "]}")) {
+        try (PdServer large = PdServer.abbreviated().on("GET /pd/api/v1/regions", 200, body + "]}")) {
             // Raise the timeout, because so many regions can take long on a busy machine.
             String words = "--timeout 5m region map --by " + by + " -u " + large.url();
             Cli cli = Cli.onTerminal(columns, words.split(" "));

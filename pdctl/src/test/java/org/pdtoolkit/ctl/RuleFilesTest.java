@@ -21,7 +21,7 @@ class RuleFilesTest {
     private static final String CONFIG = "/pd/api/v1/config/";
     private static final String RULES = "config placement-rules ";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @TempDir Path directory;
 

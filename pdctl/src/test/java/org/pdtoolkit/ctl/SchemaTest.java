@@ -36,7 +36,7 @@ class SchemaTest {
     private static final String LOCAL = "\"tso_allocator_leaders\":{\"dc1\":{\"name\":\"pd1\"}},";
     private static final Path PROMISES = Path.of("src/test/resources/schema/promises.txt");
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
     private final Map<String, Object> schemas = new TreeMap<>();
 
     SchemaTest() {
@@ -58,7 +58,7 @@ class SchemaTest {
                 .on(API + "health", 200, health.formatted(pd.url()))
                 .on(API + "ping", 200, "")
                 .on(
-                        "GET " + StoreStatus.PATH,
+                        "GET " + StoreStatus.ALL.path(),
                         200,
                         "{\"stores\":[{\"store\":{\"id\":1,\"state_name\":\"Down\"},"
                                 + "\"status\":{\"capacity\":\"1GiB\",\"available\":\"1GiB\","

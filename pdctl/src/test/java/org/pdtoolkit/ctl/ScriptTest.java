@@ -91,7 +91,7 @@ class ScriptTest {
 
     @Test
     void flagsOfTheProcessHoldForTheLinesAndLinesMayDiffer() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on("GET /pd/api/v1/health", 200, "[]");
 
             Cli cli =

@@ -81,7 +81,7 @@ class SettingsFileTest {
             stores: {1: {labels: {host: h1}}}
             """;
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @TempDir Path directory;
 

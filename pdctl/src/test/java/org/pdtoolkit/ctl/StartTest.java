@@ -58,7 +58,7 @@ class StartTest {
 
     @Test
     void commandLoadsOnlyTheClassesItNeeds() throws Exception {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on("GET /pd/api/v1/members", 200, "{}");
 
             Cli cli =
@@ -92,7 +92,7 @@ class StartTest {
     /** Bash continues a script after a command that has handled SIGINT and exited with 130. */
     @Test
     void ctrlCEndsTheCallingScript() throws Exception {
-        try (PdServer pd = PdServer.start().stall("GET /pd/api/v1/members")) {
+        try (PdServer pd = PdServer.abbreviated().stall("GET /pd/api/v1/members")) {
             Path next = directory.resolve("next");
             // Python gives the script a process group, and restores SIGINT, which a test run in
             // the background ignores.

@@ -65,11 +65,11 @@ class StuckSchedulingTest {
             all.append(id == 1 ? "" : ",").append(store);
         }
         pages.put("stores", "{\"stores\":[" + all + "]}");
-        pages.put(StoreStatus.PATH.substring(API.length()), pages.get("stores"));
+        pages.put(StoreStatus.ALL.path().substring(API.length()), pages.get("stores"));
     }
 
     private Cli run(String line) {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pages.forEach((path, body) -> pd.on("GET " + API + path, 200, body));
             // An error is wrapped on a terminal, except on one that is wide enough.
             int columns = line.startsWith("wait ") ? 1_000 : 80;

@@ -18,7 +18,7 @@ class TableKeysTest {
     private static final String PAGE = "GET /pd/api/v1/regions/key?key=&limit=8192";
     private static final String MERGE = "POST /pd/api/v1/operators";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

@@ -60,7 +60,7 @@ class TemporarySettingsTest {
 
     @Test
     void deletesEveryKindAndKeepsPermanentLabels() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             String deny = "{'key':'schedule','value':'deny','ttl':'1h'}";
             String rules =
                     "[{'id':'a','labels':[%s]},{'id':'b','labels':[%1$s,{'key':'k'}]},"

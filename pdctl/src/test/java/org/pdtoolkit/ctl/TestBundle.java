@@ -37,7 +37,7 @@ final class TestBundle {
                         + "'available':'900GiB','leader_count':0,'region_count':0}}";
         on(API + "members", 200, Bodies.members("pd1"));
         on(
-                StoreStatus.PATH,
+                StoreStatus.ALL.path(),
                 200,
                 "{'stores':"
                         + IntStream.rangeClosed(1, 4).mapToObj(store::formatted).toList()

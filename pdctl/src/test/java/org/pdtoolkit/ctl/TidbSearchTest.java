@@ -26,8 +26,8 @@ class TidbSearchTest {
                     + "\"table_info\":{\"id\":45,\"name\":{\"O\":\"orders\"}}}";
 
     private final EtcdServer pd = new EtcdServer();
-    private final PdServer tidb = PdServer.start().on("GET /status", 200, "{\"version\":\"8\"}");
-    private final PdServer other = PdServer.start();
+    private final PdServer tidb = PdServer.abbreviated().on("GET /status", 200, "{\"version\":\"8\"}");
+    private final PdServer other = PdServer.abbreviated();
 
     @AfterEach
     void stop() throws IOException {
@@ -63,7 +63,7 @@ class TidbSearchTest {
     @Test
     void aRunningServerIsFoundBesideSilentStoppedAndInvalidOnes() {
         tidb.on("GET /db-table/45", 200, TABLE);
-        try (PdServer silent = PdServer.start().stall("GET /status")) {
+        try (PdServer silent = PdServer.abbreviated().stall("GET /status")) {
             register(
                     "127.0.0.1",
                     silent.url(),

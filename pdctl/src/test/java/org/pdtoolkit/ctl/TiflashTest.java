@@ -29,8 +29,8 @@ class TiflashTest {
     private static final String API = "GET /pd/api/v1/";
     private static final long NOW = 1_700_000_000;
 
-    private final PdServer pd = PdServer.start();
-    private final PdServer statusPort = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
+    private final PdServer statusPort = PdServer.abbreviated();
     @TempDir Path home;
 
     @AfterEach
@@ -59,7 +59,7 @@ class TiflashTest {
                                     NOW - uptime,
                                     statusPort.hostAndPort()));
         }
-        serve("GET " + StoreStatus.PATH, "{'stores':" + all + "}");
+        serve("GET " + StoreStatus.ALL.path(), "{'stores':" + all + "}");
     }
 
     private void status(String status) {

@@ -37,8 +37,8 @@ class TimelineTest {
     private static final String CHANGED =
             "03:20:00 alice changed store-limit.4.add-peer: 15 -> 1 (POST store/4/limit, audit 7)";
 
-    private final PdServer pd1 = PdServer.start();
-    private final PdServer pd2 = PdServer.start();
+    private final PdServer pd1 = PdServer.abbreviated();
+    private final PdServer pd2 = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

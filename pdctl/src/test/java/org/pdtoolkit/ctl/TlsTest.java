@@ -252,7 +252,7 @@ class TlsTest {
 
     @Test
     void aPlainServerOnATlsAddressIsRecognised() {
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             String url = pd.url().replace("http:", "https:");
             Cli cli = Cli.run("-u", url, "--timeout", "5s", "health");
             assertEquals(4, cli.exit(), cli.err());

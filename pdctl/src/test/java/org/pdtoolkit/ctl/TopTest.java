@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 class TopTest {
     private static final String API = "GET /pd/api/v1/";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @BeforeEach
     void serve() {
@@ -65,7 +65,7 @@ class TopTest {
                         200,
                         "[\"merge-region {x} (kind:a, region:5(1, 2), z)\"]")
                 .on(API + "regions/count", gate, 200, "{\"count\":1234567}")
-                .on("GET " + StoreStatus.PATH, 200, "{\"stores\":[]}")
+                .on("GET " + StoreStatus.ALL.path(), 200, "{\"stores\":[]}")
                 .on(
                         API + "stores/fault-tolerance",
                         200,

@@ -24,7 +24,7 @@ class TypoTest {
     private static final int LETTERS_LEAST = 4;
 
     /** A typo may be parsed as an argument and cause a request, so a server is needed. */
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     private final List<String> wrong = new ArrayList<>();
     private int slips;

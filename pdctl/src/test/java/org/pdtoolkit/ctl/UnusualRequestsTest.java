@@ -18,7 +18,7 @@ class UnusualRequestsTest {
     private static final String PATCH = "PATCH /pd/api/v2/keyspaces/a/config";
     private static final String HISTORY = "GET /pd/api/v1/hotspot/regions/history";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {

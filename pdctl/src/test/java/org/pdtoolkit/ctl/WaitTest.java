@@ -11,7 +11,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** Tests the {@code wait} command. */
 class WaitTest {
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @AfterEach
     void stop() {
@@ -39,7 +39,7 @@ class WaitTest {
     @Test
     void saysWhatIsMissingWhenTheTimeIsOver() {
         pd.on("GET /pd/api/v1/operators", 200, "[\"x\",\"y\"]")
-                .on("GET " + StoreStatus.PATH, 200, "{\"stores\":[]}");
+                .on("GET " + StoreStatus.ALL.path(), 200, "{\"stores\":[]}");
 
         Cli cli = Cli.run("-u", pd.url(), "wait", "idle", "--wait", "10ms");
 
@@ -82,7 +82,7 @@ class WaitTest {
     @CsvSource({"store 7 Up, 5", "restart 7, 5", "store 8 Up, 3", "restart 8, 3"})
     void waitsForAnUnregisteredStoreButNotForAnUnknownOne(String condition, int exit) {
         String stores = "{\"stores\":[],\"unregistered_stores\":[{\"id\":7}]}";
-        try (PdServer server = PdServer.start().on("GET /pd/api/v1/stores?*", 200, stores)) {
+        try (PdServer server = PdServer.abbreviated().on("GET /pd/api/v1/stores?*", 200, stores)) {
             server.on("GET /pd/api/v1/store/7", 404, "not found")
                     .on("GET /pd/api/v1/store/8", 404, "not found");
             Cli cli =

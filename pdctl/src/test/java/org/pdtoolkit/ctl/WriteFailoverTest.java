@@ -44,8 +44,8 @@ class WriteFailoverTest {
         "503, Service Unavailable, 0"
     })
     void anHttpWrite(int status, String message, int repeats) {
-        try (PdServer first = PdServer.start().on(WRITE, status, message);
-                PdServer second = PdServer.start().on(WRITE, 200, "")) {
+        try (PdServer first = PdServer.abbreviated().on(WRITE, status, message);
+                PdServer second = PdServer.abbreviated().on(WRITE, 200, "")) {
             assertEquals(repeats == 1, write(first, second) == 0);
             assertEquals(1, first.writes().size());
             assertEquals(repeats, second.writes().size());
@@ -54,8 +54,8 @@ class WriteFailoverTest {
 
     @Test
     void aRefusalDoesNotHideALaterUnknownOutcome() {
-        try (PdServer first = PdServer.start().on(WRITE, 503, "no leader");
-                PdServer second = PdServer.start().closeWithoutResponse(WRITE)) {
+        try (PdServer first = PdServer.abbreviated().on(WRITE, 503, "no leader");
+                PdServer second = PdServer.abbreviated().closeWithoutResponse(WRITE)) {
             assertEquals(5, write(first, second));
         }
     }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.StoreApi;
+import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -19,7 +21,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 class RegionQuorumTest {
     private static final String API = "GET /pd/api/v1/";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
     private final PdClient client =
             new PdClient(
                     new Connection(
@@ -41,7 +43,7 @@ class RegionQuorumTest {
     }
 
     private StoreLiveness stores(String... stores) {
-        return StoreLiveness.of(client, Json.parse("{\"stores\":" + List.of(stores) + "}"));
+        return StoreLiveness.of(client, Abbreviated.read(StoreApi.Stores.class, "{\"stores\":" + List.of(stores) + "}"));
     }
 
     /** Stores 1 to 3 are alive, and 4 and 5 are dead. */

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.shell;
 
+import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,7 @@ import org.pdtoolkit.ctl.render.Console;
 /** Tests that the prompt identifies the cluster. */
 class PromptTest {
     private static final ClusterCache.Snapshot LED =
-            new ClusterCache.Snapshot(Members.parse(Bodies.members("pd2")), true);
+            new ClusterCache.Snapshot(Abbreviated.read(Members.class, Bodies.members("pd2")), true);
 
     private static Settings settings(Context context) {
         Connection connection =

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.shell;
 
+import org.pdtoolkit.api.RaftApi;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,10 +21,10 @@ import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.tests.support.Await;
 
 class ReconnectorTest {
-    private static final String IDENTITY = "GET " + MemberIdentity.PATH;
+    private static final String IDENTITY = "GET " + RaftApi.IDENTITY.path();
 
-    private final PdServer same = PdServer.start().on(IDENTITY, 200, "{\"cluster_id\":\"7\"}");
-    private final PdServer foreign = PdServer.start().on(IDENTITY, 200, "{\"cluster_id\":\"8\"}");
+    private final PdServer same = PdServer.abbreviated().on(IDENTITY, 200, "{\"cluster_id\":\"7\"}");
+    private final PdServer foreign = PdServer.abbreviated().on(IDENTITY, 200, "{\"cluster_id\":\"8\"}");
     private final List<String> notes = new ArrayList<>();
 
     @AfterEach
@@ -38,10 +40,10 @@ class ReconnectorTest {
     private Reconnector knowing(Connection given, String... urls) {
         List<MemberApi.Member> members =
                 Stream.of(urls)
-                        .map(url -> new MemberApi.Member("pd", "1", List.of(url), 0, "", "", ""))
+                        .map(url -> MemberApi.Member.of("pd", "1", List.of(url)))
                         .toList();
         Reconnector reconnector = new Reconnector(given, notes::add);
-        reconnector.learn(new Members("7", members, "pd", "pd"));
+        reconnector.learn(new Members(new MemberApi.Header(7), members, null, null, false, Map.of()));
         return reconnector;
     }
 

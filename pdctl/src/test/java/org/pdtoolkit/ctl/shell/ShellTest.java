@@ -59,7 +59,7 @@ class ShellTest {
     private static final String PASTE = "\u001b[200~";
     private static final String PASTE_END = "\u001b[201~";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
@@ -222,7 +222,7 @@ class ShellTest {
 
     @Test
     void connectChangesTheAddressOnlyIfItResponds() throws Exception {
-        try (PdServer other = PdServer.start()) {
+        try (PdServer other = PdServer.abbreviated()) {
             pd.on("GET /pd/api/v1/cluster", 200, "1\n");
             other.on("GET /pd/api/v1/ping", 200, "").on("GET /pd/api/v1/cluster", 200, "2\n");
 

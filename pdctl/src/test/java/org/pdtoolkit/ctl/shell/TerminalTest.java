@@ -36,7 +36,7 @@ class TerminalTest {
                     + " [ \"$before\" = \"$(stty -g)\" ]"
                     + " && echo \"exit $exit, terminal as before\"; exec cat";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @TempDir Path home;
 

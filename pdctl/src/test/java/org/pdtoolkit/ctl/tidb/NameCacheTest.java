@@ -20,7 +20,7 @@ class NameCacheTest {
 
     @Test
     void aFailureSuspendsLookupsAndANameExpiresOnlyForAWhile() {
-        try (PdServer server = PdServer.start()) {
+        try (PdServer server = PdServer.abbreviated()) {
             server.on("GET /status", 200, "{\"version\":\"8\"}")
                     .on("GET /db-table/45", 500, "")
                     .on("GET /db-table/45", 200, table("a"))

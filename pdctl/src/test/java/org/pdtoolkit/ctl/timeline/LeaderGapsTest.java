@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.timeline;
 
+import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,10 +21,9 @@ import org.pdtoolkit.ctl.text.TimeRange;
 /** Tests what a gap of a minute in the leader's record is attributed to. */
 class LeaderGapsTest {
     private static Election election(long millis, long detectionMillis) {
-        return Election.parse(
-                Json.parse(
+        return Abbreviated.read(Election.class, 
                         "{\"time\":\"%s\",\"leader\":\"pd1\",\"detection_ms\":%d}"
-                                .formatted(Instant.ofEpochMilli(millis), detectionMillis)));
+                                .formatted(Instant.ofEpochMilli(millis), detectionMillis));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.OutageApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -34,7 +35,7 @@ class OutageJsonTest {
                         true,
                         List.of("a warning"));
 
-        assertEquals(verdict, OutageJson.verdict(Json.parse(Json.compact(verdict.json()))));
+        assertEquals(verdict, Json.convert(OutageApi.Verdict.class, OutageApi.Verdict.of(verdict)).verdict());
     }
 
     @Test
@@ -48,11 +49,11 @@ class OutageJsonTest {
                         3,
                         List.of(new FaultTolerance.Level("zone", 6, 1, risks, List.of(LARGE))));
 
-        assertEquals(tolerance, OutageJson.tolerance(Json.parse(Json.compact(tolerance.json()))));
+        assertEquals(tolerance, Json.convert(OutageApi.Tolerance.class, OutageApi.Tolerance.of(tolerance)).tolerance());
     }
 
     @Test
     void aResponseWithoutAVerdictIsNoYes() {
-        assertThrows(CtlException.class, () -> OutageJson.verdict(Json.parse("{}")));
+        assertThrows(CtlException.class, () -> Json.read(OutageApi.OK_TO_STOP, "{}"));
     }
 }

@@ -69,7 +69,7 @@ class BalanceWaitTest {
 
     private String after(long seconds) {
         now += 1_000 * seconds;
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pages.forEach(
                     (path, body) -> pd.on("GET /pd/api/v1/" + path, 200, body.replace('\'', '"')));
             return wait.missing(

@@ -25,7 +25,7 @@ class EndedOperatorsTest {
     @Test
     void anOperatorIsReportedOnceAlthoughItsTimesJitterOrAPollMissesIt() {
         String since = RECORDS + "?from=1767348000";
-        try (PdServer pd = PdServer.start()) {
+        try (PdServer pd = PdServer.abbreviated()) {
             pd.on(RECORDS, 200, record("10:00:00", "1.5"))
                     .on(since, 200, record("10:00:00.001", "1.5"))
                     .on(since, 500, "\"[PD:operator:ErrOperatorNotFound]operator not found\"")

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.live;
 
+import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +33,7 @@ class TopNavigationTest {
     private static final String API = "GET /pd/api/v1/";
     private static final Duration LONG = Duration.ofHours(1);
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
     private final Connection connection =
             new Connection(Endpoint.parseList(pd.url()), "", "", "", LONG);
     private final TopOverview overview =
@@ -62,7 +63,7 @@ class TopNavigationTest {
                                         999_000,
                                         999_000))
                         .toList();
-        Members members = Members.parse("{\"members\":[]}");
+        Members members = Abbreviated.read(Members.class, "{\"members\":[]}");
         ClusterState state = new ClusterState(members, List.of(), stores, 9, List.of(), List.of());
         return new TopSample(LocalTime.NOON, state, null, List.of(), 0, List.of(), Set.of(), "");
     }

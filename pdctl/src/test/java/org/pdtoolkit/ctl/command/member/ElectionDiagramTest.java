@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,14 +21,13 @@ class ElectionDiagramTest {
             """;
 
     private static Election election(String... rounds) {
-        return Election.parse(
-                Json.parse(
+        return Abbreviated.read(Election.class, 
                         """
                         {"time": "2026-03-01T10:00:00Z", "term": 4, "leader": "pd3",
                          "previous_leader": "pd1", "cause": "gone", "detection_ms": 750,
                          "leaderless_ms": 300, "claim_ms": 20, "prepare_ms": 10, "rounds": [%s]}
                         """
-                                .formatted(String.join(",", rounds))));
+                                .formatted(String.join(",", rounds)));
     }
 
     @Test
