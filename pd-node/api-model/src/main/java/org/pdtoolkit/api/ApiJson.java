@@ -26,7 +26,8 @@ import org.pdtoolkit.units.PlainTree;
  * <p>A component is a {@code long}, {@code int}, {@code double} or {@code boolean}, a {@code
  * String}, an {@code Instant}, a record, or a {@code List} or a {@code Map} of these. A list or map
  * that is null, as Go writes an empty one, reads as empty. An {@code Object} is any JSON, which
- * reads as a tree of maps, lists, strings, booleans and {@link JsonNumber}s.
+ * reads as a tree of maps, lists, strings, booleans and {@link JsonNumber}s. A record that is only
+ * written may also have enums, whose names are written in lower case.
  *
  * <p>The methods that read throw {@link InvalidJsonException}.
  */

@@ -34,30 +34,34 @@ public final class AuditApi {
      * @param missed how many records were dropped before this one
      * @param intact whether the record matches the hash in the next record
      */
+    @Doc(
+            "An audit record. A list has the newest first. A damaged record has"
+                    + " only number and intact.")
     public record Entry(
-            @Omitted long number,
-            @Added String time,
-            @Added String member,
-            @Added String user,
+            @Doc(required = true) @Omitted long number,
+            @Doc(format = "date-time") @Added String time,
+            @Doc("the member that served the request") @Added String member,
+            @Doc("the name that the caller claims; not verified") @Added String user,
             @Added String program,
-            @Omitted String etcdUser,
-            @Omitted String roles,
-            @Added String certificate,
+            @Doc("the verified etcd user") @Omitted String etcdUser,
+            @Doc("separated by commas") @Omitted String roles,
+            @Doc("the name in the caller's certificate") @Added String certificate,
             @Added String address,
-            @Omitted String tidb,
-            @Added String via,
+            @Doc("the TiDB servers at the caller's address") @Omitted String tidb,
+            @Doc("the member or proxy that forwarded the request") @Added String via,
             @Added String method,
-            @Added String target,
-            @Added String body,
-            @Added long status,
-            @Added String result,
+            @Doc("the path and query") @Added String target,
+            @Doc("the beginning of the request body") @Added String body,
+            @Doc("the HTTP status; 0 if the request was recorded before it ran") @Added long status,
+            @Doc("the beginning of the response body") @Added String result,
             @Added List<Change> changes,
             @Omitted String summary,
-            @Nullable List<RuleApi.Range> ranges,
+            @Doc("the affected key ranges, in hex") @Nullable List<RuleApi.Range> ranges,
             @Added String note,
-            @Nullable Long missed,
+            @Doc("the records that could not be stored before this one") @Nullable Long missed,
             @Nullable String previousHash,
-            @Omitted boolean intact) {
+            @Doc(value = "whether the record matches its hash", required = true) @Omitted
+                    boolean intact) {
         private record Seal(@Omitted long number, @Omitted boolean intact) {}
 
         public Entry {

@@ -43,6 +43,7 @@ public final class ConfigApi {
      *
      * @param labels those of the responding member
      */
+    @Doc("Has all settings, of which only some are listed.")
     public record Config(
             String name,
             @Named("advertise-client-urls") String advertiseClientUrls,
@@ -82,14 +83,15 @@ public final class ConfigApi {
     public record Metric(@Added String address) {}
 
     /** The settings of the section {@code pd-server} that pdctl interprets. */
-    public record Server(@Added @Named("block-safe-point-v1") boolean blockSafePointV1) {}
+    public record Server(
+            @Doc(type = "string") @Added @Named("block-safe-point-v1") boolean blockSafePointV1) {}
 
     /** The log of the responding member. */
     public record Log(String level) {}
 
     /** The scheduling settings that pdctl interprets. */
     public record Schedule(
-            @Named("halt-scheduling") @Added boolean haltScheduling,
+            @Doc(type = "string") @Named("halt-scheduling") @Added boolean haltScheduling,
             @Named("scheduler-max-waiting-operator") long schedulerMaxWaitingOperator,
             @Named("replica-schedule-limit") long replicaScheduleLimit,
             @Named("leader-schedule-limit") long leaderScheduleLimit,
@@ -106,13 +108,17 @@ public final class ConfigApi {
             @Named("store-limit-version") @Added String storeLimitVersion,
             @Named("low-space-ratio") double lowSpaceRatio,
             @Named("tolerant-size-ratio") double tolerantSizeRatio,
-            @Named("enable-cross-table-merge") boolean enableCrossTableMerge,
-            @Named("enable-location-replacement") boolean enableLocationReplacement,
-            @Named("enable-tikv-split-region") boolean enableTikvSplitRegion,
-            @Named("enable-remove-down-replica") boolean enableRemoveDownReplica,
-            @Named("enable-replace-offline-replica") boolean enableReplaceOfflineReplica,
-            @Named("enable-make-up-replica") boolean enableMakeUpReplica,
-            @Named("enable-remove-extra-replica") boolean enableRemoveExtraReplica,
+            @Doc(type = "string") @Named("enable-cross-table-merge") boolean enableCrossTableMerge,
+            @Doc(type = "string") @Named("enable-location-replacement")
+                    boolean enableLocationReplacement,
+            @Doc(type = "string") @Named("enable-tikv-split-region") boolean enableTikvSplitRegion,
+            @Doc(type = "string") @Named("enable-remove-down-replica")
+                    boolean enableRemoveDownReplica,
+            @Doc(type = "string") @Named("enable-replace-offline-replica")
+                    boolean enableReplaceOfflineReplica,
+            @Doc(type = "string") @Named("enable-make-up-replica") boolean enableMakeUpReplica,
+            @Doc(type = "string") @Named("enable-remove-extra-replica")
+                    boolean enableRemoveExtraReplica,
             @Named("store-limit") @Added Map<String, StoreApi.Limit> storeLimit,
             @Named("schedulers-v2") @Added List<StoredScheduler> schedulersV2) {
         /** Returns whether the store limits are rates. */
@@ -125,10 +131,11 @@ public final class ConfigApi {
     public record StoredScheduler(String type, boolean disable) {}
 
     /** The replication settings that pdctl interprets. */
+    @Doc("Also has strictly-match-label and isolation-level.")
     public record Replication(
             @Named("max-replicas") long maxReplicas,
             @Named("location-labels") String locationLabels,
-            @Named("enable-placement-rules") boolean enablePlacementRules) {
+            @Doc(type = "string") @Named("enable-placement-rules") boolean enablePlacementRules) {
         /** Returns the location labels as a list. */
         public List<String> locationKeys() {
             return locationLabels.isEmpty() ? List.of() : List.of(locationLabels.split(",", -1));
@@ -165,6 +172,9 @@ public final class ConfigApi {
     }
 
     /** The label that names a store's site, and its values for the two sites. */
+    @Doc(
+            "Also has primary-replicas, dr-replicas, wait-store-timeout, "
+                    + "wait-recover-timeout and pause-region-split.")
     public record Sites(@Named("label-key") String labelKey, String primary, String dr) {}
 
     /**

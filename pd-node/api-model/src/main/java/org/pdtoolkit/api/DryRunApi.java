@@ -106,7 +106,7 @@ public final class DryRunApi {
             String action,
             long count,
             @Added long peers,
-            long sizeMib,
+            @Doc("the size of these peers") long sizeMib,
             @Unsigned List<Long> examples) {
         static Regions of(AffectedRegions regions) {
             return new Regions(
@@ -120,9 +120,9 @@ public final class DryRunApi {
 
     /** The JSON of {@link Outcome.Plan}. */
     public record Plan(
-            String verdict,
-            List<Obstacle> obstacles,
-            long peers,
+            @Doc(oneOf = "finishes, blocked, unknown") String verdict,
+            @Doc("the reasons for the verdict blocked") List<Obstacle> obstacles,
+            @Doc("the peers to copy") long peers,
             long sizeMib,
             long seconds,
             @Added boolean lowerBound,

@@ -70,6 +70,7 @@ public final class GcApi {
             long previousAdvancedAtMs) {}
 
     /** Whether the GC safe point is withheld from the stores. The other fields appear if it is. */
+    @Doc("The other fields are present only if held is true.")
     public record Hold(
             boolean held,
             @Omitted String cause,
@@ -89,7 +90,7 @@ public final class GcApi {
             @Omitted boolean isRealTime,
             @Unsigned long minResolvedTs,
             @Added String persistInterval,
-            @Added Map<String, Object> storesMinResolvedTs) {}
+            @Doc(type = "integer") @Added Map<String, Object> storesMinResolvedTs) {}
 
     /** The GC safe point of a keyspace. */
     public record KeyspaceSafePoint(

@@ -34,6 +34,8 @@ public final class MemberApi {
     public static final Route<Object> READY = Route.of("GET", V2 + "ready");
     public static final Route<Object> LIVEZ = Route.of("GET", V2 + "livez");
     public static final Route<Object> READYZ = Route.of("GET", V2 + "readyz");
+    public static final Route<Object> LIVE_CHECK = Route.of("GET", V2 + "livez/{check}");
+    public static final Route<Object> READY_CHECK = Route.of("GET", V2 + "readyz/{check}");
 
     /** Only pd-server serves this route, and only in microservice mode. */
     public static final Route<Object> SERVICE_MEMBERS =
@@ -148,7 +150,8 @@ public final class MemberApi {
             @Added String kernelType) {}
 
     /** The request that sets a leader priority: a number, of which PD drops the fraction. */
-    public record Priority(@Named("leader-priority") Object leaderPriority) {}
+    public record Priority(
+            @Doc(type = "integer") @Named("leader-priority") Object leaderPriority) {}
 
     /** The version that a member announces. Only some releases of pd-server fill in the rest. */
     public record Version(

@@ -28,11 +28,14 @@ public final class OutageApi {
             boolean ok,
             @Unsigned List<Long> storeIds,
             long regions,
-            long affectedRegions,
+            @Doc("the regions with a peer on these stores") long affectedRegions,
             List<Problem> problems,
-            @Unsigned List<Long> unconfirmedStoreIds,
-            @Omitted String drState,
-            @Nullable Boolean needsAsync,
+            @Doc("the stores relied on that have sent no heartbeat since the check " + "started")
+                    @Unsigned
+                    List<Long> unconfirmedStoreIds,
+            @Doc("the state of dr-auto-sync; absent in majority mode") @Omitted String drState,
+            @Doc("whether the stop takes a region's last voter in one site") @Nullable
+                    Boolean needsAsync,
             @Omitted List<String> warnings) {
         public static Verdict of(OutageVerdict verdict) {
             return new Verdict(
@@ -62,11 +65,12 @@ public final class OutageApi {
 
     /** One reason why the stores must not stop. */
     public record Problem(
-            String cause,
+            @Doc("such as majority, store_down or pending_peer") String cause,
             String message,
-            long count,
-            @Unsigned List<Long> storeIds,
-            List<Example> examples) {
+            @Doc("the number of regions, or of key ranges for holes; 0 for " + "pd_members")
+                    long count,
+            @Doc("the other stores at fault") @Unsigned List<Long> storeIds,
+            @Doc("at most 100") List<Example> examples) {
         static Problem of(OutageVerdict.Problem problem) {
             return new Problem(
                     problem.cause(),
@@ -91,7 +95,7 @@ public final class OutageApi {
     }
 
     /** A region that has a problem. */
-    public record Example(@Unsigned long regionId, String detail) {}
+    public record Example(@Doc("0 for a hole") @Unsigned long regionId, String detail) {}
 
     /** The JSON of a {@link FaultTolerance}. */
     public record Tolerance(

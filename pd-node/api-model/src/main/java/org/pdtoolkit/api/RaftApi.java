@@ -33,6 +33,7 @@ public final class RaftApi {
      * @param detectionMs from the last contact with the previous leader until its loss was noticed
      * @param rounds oldest first
      */
+    @Doc("An election of a PD leader. A list has the newest first.")
     public record Election(
             Instant time,
             long term,
@@ -42,7 +43,9 @@ public final class RaftApi {
             long leaderlessMs,
             long claimMs,
             long prepareMs,
-            @Added long detectionMs,
+            @Doc("from the last contact with the previous leader until its loss was " + "noticed")
+                    @Added
+                    long detectionMs,
             @Added long omittedRounds,
             @Added List<VoteRound> rounds) {
         /**
@@ -66,14 +69,22 @@ public final class RaftApi {
      * @param beforeMs the time from its start until the end of the election, or until now
      */
     public record VoteRound(
-            String candidate, String kind, long term, long beforeMs, List<Vote> votes) {}
+            String candidate,
+            @Doc(oneOf = "pre-vote, vote, transfer") String kind,
+            long term,
+            @Doc("the time until the new leader served") long beforeMs,
+            List<Vote> votes) {}
 
     /**
      * The result of one vote request.
      *
      * @param result granted, refused, withheld or "no response"
      */
-    public record Vote(String voter, String result, String reason, long beforeMs) {
+    public record Vote(
+            String voter,
+            @Doc(oneOf = "granted, refused, withheld, no response") String result,
+            String reason,
+            long beforeMs) {
         public boolean isGranted() {
             return result.equals("granted");
         }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The JSON field of a record's component. */
 public record RecordField(String name, Method accessor, Presence presence, boolean unsigned) {
@@ -103,6 +104,15 @@ public record RecordField(String name, Method accessor, Presence presence, boole
             return items.stream().map(RecordField::plain).toList();
         }
         return value instanceof Record record ? valuesOf(record) : value;
+    }
+
+    /** Returns the component's annotation, or {@code null}. */
+    Doc doc() {
+        return Stream.of(accessor.getDeclaringClass().getRecordComponents())
+                .filter(component -> component.getName().equals(accessor.getName()))
+                .findFirst()
+                .orElseThrow()
+                .getAnnotation(Doc.class);
     }
 
     public Type type() {

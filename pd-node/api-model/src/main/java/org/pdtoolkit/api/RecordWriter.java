@@ -12,7 +12,9 @@ import java.util.Collection;
 final class RecordWriter extends ReaderWriterProvider implements ValueWriter {
     @Override
     public ValueWriter findValueWriter(JSONWriter context, Class<?> type) {
-        return type.isRecord() || type == Double.class || type == Instant.class ? this : null;
+        return type.isRecord() || type.isEnum() || type == Double.class || type == Instant.class
+                ? this
+                : null;
     }
 
     @Override
@@ -26,6 +28,8 @@ final class RecordWriter extends ReaderWriterProvider implements ValueWriter {
             out.writeNumber(number.text());
         } else if (value instanceof Double number) {
             out.writeNumber(JsonNumber.of(number).text());
+        } else if (value instanceof Enum<?> constant) {
+            out.writeString(JsonSchema.word(constant));
         } else if (value instanceof Instant time) {
             out.writeString(time.toString());
         } else {

@@ -57,9 +57,10 @@ public final class RegionApi {
     public static final Route<Runs> RANGE_STATS =
             Route.of("GET", V1 + "stats/ranges").returning(Runs.class);
     public static final Route<Object> ACCELERATE =
-            Route.of("POST", V1 + "regions/accelerate-schedule");
+            Route.of("POST", V1 + "regions/accelerate-schedule").taking(RuleApi.Range.class);
     public static final Route<Object> ACCELERATE_BATCH =
-            Route.of("POST", V1 + "regions/accelerate-schedule/batch");
+            Route.of("POST", V1 + "regions/accelerate-schedule/batch")
+                    .taking(RuleApi.Range[].class);
     public static final Route<Object> SCATTER = Route.of("POST", V1 + "regions/scatter");
     public static final Route<Object> SPLIT = Route.of("POST", V1 + "regions/split");
     public static final Route<Object> UNCACHE = Route.of("DELETE", V1 + "admin/cache/region/{id}");
@@ -188,6 +189,7 @@ public final class RegionApi {
      * @param samePlacement how many regions this one stands for, with the parameter {@code
      *     distinct}. It then has only its id and its peers
      */
+    @Doc("Also has written_keys, read_keys and buckets.")
     public record RegionInfo(
             @Unsigned long id,
             @Nullable String startKey,
@@ -260,6 +262,7 @@ public final class RegionApi {
      *
      * @param role a value of {@code metapb.PeerRole}
      */
+    @Doc("Also has role_name.")
     public record RegionPeer(
             @Omitted @Unsigned long id,
             @Omitted @Unsigned long storeId,

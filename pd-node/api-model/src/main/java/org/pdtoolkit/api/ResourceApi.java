@@ -43,5 +43,5 @@ public final class ResourceApi {
     public record RequestUnits(@Nullable TokenBucket rU) {}
 
     /** A token bucket, without its current state. */
-    public record TokenBucket(@Nullable Object settings) {}
+    public record TokenBucket(@Doc("fill_rate and burst_limit") @Nullable Object settings) {}
 }

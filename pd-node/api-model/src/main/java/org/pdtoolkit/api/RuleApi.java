@@ -18,7 +18,8 @@ import org.pdtoolkit.schedule.rule.RuleInput;
 public final class RuleApi {
     public static final Route<List<PlacementRule>> RULES =
             Route.of("GET", V1 + "config/rules").listing(PlacementRule.class);
-    public static final Route<Object> SET_RULES = Route.of("POST", V1 + "config/rules");
+    public static final Route<Object> SET_RULES =
+            Route.of("POST", V1 + "config/rules").taking(RuleEdit[].class);
     public static final Route<Object> BATCH =
             Route.of("POST", V1 + "config/rules/batch").taking(RuleEdit[].class);
     public static final Route<List<PlacementRule>> RULES_OF_GROUP =
@@ -58,7 +59,9 @@ public final class RuleApi {
     public static final Route<Object> PATCH_LABEL_RULES =
             Route.of("PATCH", V1 + "config/region-label/rules");
     public static final Route<List<RegionLabelRule>> LABEL_RULES_BY_ID =
-            Route.of("GET", V1 + "config/region-label/rules/ids").listing(RegionLabelRule.class);
+            Route.of("GET", V1 + "config/region-label/rules/ids")
+                    .listing(RegionLabelRule.class)
+                    .taking(String[].class);
     public static final Route<RegionLabelRule> LABEL_RULE =
             Route.of("GET", V1 + "config/region-label/rule/{%id}").returning(RegionLabelRule.class);
     public static final Route<Object> SET_LABEL_RULE =

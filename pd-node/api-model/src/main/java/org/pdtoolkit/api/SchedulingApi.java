@@ -36,7 +36,7 @@ public final class SchedulingApi {
             Route.of("POST", V1 + "scheduler-config/{name}/config");
     public static final Route<Object> ROLES = Route.of("GET", V1 + "scheduler-config/{name}/roles");
     public static final Route<Object> SET_ROLES =
-            Route.of("POST", V1 + "scheduler-config/{name}/roles");
+            Route.of("POST", V1 + "scheduler-config/{name}/roles").taking(String[].class);
     public static final Route<Object> REMOVE_STORE =
             Route.of("DELETE", V1 + "scheduler-config/{name}/delete/{store}");
     public static final Route<Object> ADD_JOB =
@@ -90,15 +90,16 @@ public final class SchedulingApi {
      * @param regions how many regions of a store have this cause
      * @param region one of those regions
      */
+    @Doc("The findings of 'explain region' and 'explain store'.")
     public record Finding(
-            String who,
+            @Doc("the scheduler, checker or other component") String who,
             String reason,
             @Omitted @Unsigned long store,
             @Omitted String cause,
-            @Nullable Boolean blocking,
+            @Doc("present with cause") @Nullable Boolean blocking,
             @Omitted String nextStep,
-            @Omitted long regions,
-            @Omitted @Unsigned long region) {
+            @Doc("the number of regions with this finding") @Omitted long regions,
+            @Doc("the id of one of them") @Omitted @Unsigned long region) {
         /** Creates a finding about no particular store or region. */
         public static Finding of(
                 String who, String reason, String cause, boolean blocking, String nextStep) {

@@ -9,7 +9,6 @@ import java.util.Map;
  *
  * <pre>
  * string int number bool any    scalar values
- * Region                        a named type from shapes.txt
  * [int]                         an array
  * {id:int,name}                 an object; a field without a type is a string
  * {*:int}                       an object with arbitrary keys
@@ -47,7 +46,7 @@ final class SchemaNotation {
             case "int" -> Map.of("type", "integer");
             case "bool" -> Map.of("type", "boolean");
             case "string", "number" -> Map.of("type", name);
-            default -> Map.of("$ref", "#/components/schemas/" + name);
+            default -> throw new IllegalArgumentException("unknown type '" + name + "' in " + text);
         };
     }
 
