@@ -183,7 +183,7 @@ public final class JsonSchema {
             fields.addAll(RecordField.of(doc(record).base()));
             fields.removeIf(field -> field.presence() == Presence.NULLABLE);
         }
-        fields.addAll(RecordField.of(record));
+        fields.addAll(RecordField.written(record));
         Map<String, Object> properties = new LinkedHashMap<>();
         List<String> required = new ArrayList<>();
         for (RecordField field : fields) {

@@ -39,14 +39,9 @@ public final class CheckReport implements TableView, NamedView {
         }
     }
 
-    /**
-     * The result of one check.
-     *
-     * @param step the recommended action; empty if the check passed
-     * @param commands the shell commands that the step refers to
-     */
-    private record Finding(
-            String check, Verdict verdict, String text, String step, List<String> commands) {}
+    /** The result of one check. */
+@Doc("Also printed by 'migrate check' and 'migrate verify'.")
+public record Finding(String check, Verdict verdict, @Named("finding") String text, @Doc("the recommended action; empty if the check passed")  @Named("next_step") String step, @Doc("the shell commands that next_step refers to, in order")  List<String> commands) {}
 
     private final List<Finding> findings = new ArrayList<>();
     private final Map<String, String> blockers = new HashMap<>();
@@ -197,20 +192,7 @@ public final class CheckReport implements TableView, NamedView {
         return named;
     }
 
-    @Override
-    public Object tree() {
-        List<Map<String, Object>> tree = new ArrayList<>();
-        for (Finding finding : findings) {
-            Map<String, Object> item = new LinkedHashMap<>();
-            item.put("check", finding.check());
-            item.put("verdict", finding.verdict().word.toLowerCase(Locale.ROOT));
-            item.put("finding", finding.text());
-            item.put("next_step", finding.step());
-            item.put("commands", finding.commands());
-            tree.add(item);
-        }
-        return tree;
-    }
+    public Object tree() {  return Json.tree(findings); }
 
     @Override
     public Table table() {

@@ -63,7 +63,7 @@ public final class CommandNode {
     private boolean hidden;
     private BundleUse bundleUse = BundleUse.UNDECLARED;
     private List<String> collectedVariants = List.of();
-    private String schema;
+    private Class<?> schema;
 
     private CommandNode(String name, Action action, String summary) {
         this.name = name;
@@ -199,15 +199,12 @@ public final class CommandNode {
         return this;
     }
 
-    /** Names the definition in {@code output-schema.json} that describes the JSON output. */
-    public CommandNode schema(String definition) {
-        schema = definition;
-        return this;
-    }
+    /** Declares the record that the JSON output is, or an array class for a list of them. */
+public CommandNode schema(Class<?> type) { schema = type; return this; }
 
     /** Declares that the output is text, or that of other commands. */
     public CommandNode withoutSchema() {
-        return schema("");
+        return schema(void.class);
     }
 
     public CommandNode with(CommandNode child) {
@@ -279,11 +276,6 @@ public final class CommandNode {
         return collectedVariants;
     }
 
-    /**
-     * Returns the name of the output's definition: empty after {@link #withoutSchema}, and {@code
-     * null} if the command declares neither.
-     */
-    public String schemaName() {
-        return schema;
-    }
+    /** Returns the type of the JSON output: {@code void} if there is none, null if it is PD's. */
+public Class<?> schema() { return schema; }
 }

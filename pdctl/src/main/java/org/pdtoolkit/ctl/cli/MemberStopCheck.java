@@ -246,25 +246,7 @@ public final class MemberStopCheck implements TableView {
         return member.learner() ? "learner" : member.role() == Role.LEADER ? "leader" : "voter";
     }
 
-    @Override
-    public Object tree() {
-        List<Object> members = new ArrayList<>();
-        for (Member member : states.members()) {
-            Map<String, Object> item = new LinkedHashMap<>();
-            item.put("name", member.label());
-            item.put("role", role(member));
-            item.put("health", health(member));
-            item.put("to_stop", stops(member));
-            members.add(item);
-        }
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("ok", safe());
-        tree.put("message", message());
-        tree.put("quorum", new JsonNumber(Integer.toString(quorum())));
-        tree.put("remaining_voters", new JsonNumber(Long.toString(remaining())));
-        tree.put("members", members);
-        return tree;
-    }
+    public Object tree() { List<Row> members = states.members().stream().map(one -> new Row(one.label(), role(one), health(one), stops(one))).toList(); return Json.tree(new Output(safe(), message(), quorum(), remaining(), members)); }
 
     @Override
     public Table table() {
@@ -287,4 +269,9 @@ public final class MemberStopCheck implements TableView {
     public String render(Screen screen, Colors paint) {
         return table().wrapped(screen.columns(), paint);
     }
+
+/** The JSON of {@code member ok-to-stop}. */
+public record Output(boolean ok, String message, int quorum, @Doc("the healthy voters that do not stop")  long remainingVoters, List<Row> members) {}
+
+private record Row(String name, @Doc(oneOf = "leader, voter, learner")  String role, @Doc("healthy, or why the member does not count")  String health, boolean toStop) {}
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.cli;
 
+import org.pdtoolkit.ctl.render.Success;
 import java.util.Map;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -10,12 +11,12 @@ import org.pdtoolkit.ctl.render.View;
  * The result of a successful command that prints its own message instead of "Success!".
  *
  * @param raw the message, with its final newline
- * @param details the fields that JSON output adds to {@code "status": "success"}
+ * @param details the fields that JSON output adds to those of {@link Success}, which is their {@code base}
  */
-public record Summary(String raw, Map<String, ?> details) implements View {
+public record Summary(String raw, Record details) implements View {
     @Override
     public Object tree() {
-        return View.success(details).tree();
+        return View.success(Json.fields(Json.tree(details))).tree();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command;
 
+import java.lang.reflect.ParameterizedType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,18 +20,14 @@ import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.TableColumns;
 
 /**
- * The columns of each list, from {@code columns.txt} and the output schema. They are known before
+ * The columns of each list, from {@code columns.txt} and the records that commands print. They are known before
  * the command sends a request.
  */
 public final class ListColumns {
     private static final String ANY_FIELD = ".*";
     private static final Map<String, List<String>> ENTRIES = entries();
 
-    /** Parses the schema on first use, which PD's own lists do not need. */
-    private static final class Schemas {
-        static final Object ALL =
-                Json.field(Json.parse(Resources.text("output-schema.json")), "$defs");
-    }
+    
 
     private ListColumns() {}
 
@@ -63,13 +60,8 @@ public final class ListColumns {
                             : List.of(word));
         }
         if (names.isEmpty()) {
-            Object schema = schemaOf(path);
-            if (!source.equals("[]")) {
-                schema = Json.field(Json.field(schema, "properties"), source.replace("[]", ""));
-            }
-            Object items = Json.field(schema, "items");
-            addFields("", items == null && !entry.isEmpty() ? schema : items, names);
-        }
+            Class<?> type = schemaOf(path);
+if (type != null && (type.isArray() || !entry.isEmpty())) { addFields("", rowOf(type, source), names); } }
         if (names.isEmpty()) {
             return Optional.empty();
         }
@@ -81,33 +73,26 @@ public final class ListColumns {
         return Optional.of(new Columns(source, names, fromTable, defaults));
     }
 
-    private static Object schemaOf(String path) {
-        // The schema describes the records of this list once, with the command that shows one.
-        String[] words = (path.equals("audit") ? "audit show" : path).split(" ", -1);
-        CommandNode command = CommandTree.topLevel(words[0]);
-        for (int i = 1; i < words.length; i++) {
-            command = command.children().get(words[i]);
-        }
-        return command == null || command.schemaName() == null
-                ? null
-                : Json.field(Schemas.ALL, command.schemaName());
-    }
+    private static Class<?> schemaOf(String path) {
+String[] words = path.split(" ", -1);
+CommandNode command = CommandTree.topLevel(words[0]);
+for (int i = 1; i < words.length; i++) { command = command.children().get(words[i]); }
+return command == null ? null : command.schema();
+}
 
-    private static void addFields(String prefix, Object schema, List<String> names) {
-        if (!(Json.field(schema, "properties") instanceof Map<?, ?> fields)) {
-            return;
-        }
-        fields.forEach((name, field) -> {
-            if (Json.field(field, "properties") != null) {
-                addFields(prefix + name + ".", field, names);
-                return;
-            }
-            names.add(prefix + name);
-            if (Json.compact(Json.field(field, "type")).contains("object")) {
-                names.add(prefix + name + ANY_FIELD);
-            }
-        });
-    }
+private static Class<?> rowOf(Class<?> type, String source) {
+if (source.equals("[]")) { return type.isArray() ? type.componentType() : type; }
+RecordField list = RecordField.written(type).stream().filter(field -> source.equals(field.name() + "[]")).findFirst().orElseThrow();
+return (Class<?>) ((ParameterizedType) list.type()).getActualTypeArguments()[0];
+}
+
+    private static void addFields(String prefix, Class<?> record, List<String> names) {
+for (RecordField field : RecordField.written(record)) {
+ Class<?> type = field.accessor().getReturnType();
+ if (type.isRecord() && type != JsonNumber.class) { addFields(prefix + field.name() + ".", type, names); continue; }
+ names.add(prefix + field.name());
+ if (type == Map.class || type == Object.class) { names.add(prefix + field.name() + ANY_FIELD); }
+}}
 
     private static List<String> names(Columns columns) {
         return Stream.concat(columns.all().stream(), columns.fromTable().names().stream())

@@ -15,7 +15,10 @@ import org.pdtoolkit.ctl.render.View;
  * commands that pd-ctl lacks.
  */
 final class SchemaCommand {
-    private static final String DEFINITIONS = "$defs";
+    /** The definitions that several commands share, each with one of these commands. */
+private static final Map<String, String> SHARED = Map.of("doctor", "doctor", "events", "events", "explain", "explain store", "keyspace range", "keyspace range id", "tso", "tso", "tso now", "tso now");
+
+private static final String ABOUT = "'pdctl schema COMMAND' finds the definition of a command. Commands" + " of pd-ctl that have none print PD's JSON unchanged. Fields may be" + " added, but are never removed and never change type.";
 
     private SchemaCommand() {}
 
@@ -33,44 +36,58 @@ final class SchemaCommand {
     }
 
     private static void run(Invocation call) {
-        Map<?, ?> all = (Map<?, ?>) Json.parse(Resources.text("output-schema.json"));
-        String name = String.join(" ", call.arguments());
-        if (name.isEmpty()) {
-            call.show(View.body(Json.pretty(all)));
-            return;
-        }
-        Object definitions = all.get(DEFINITIONS);
-        Object named = Json.field(definitions, name);
-        Map<?, ?> definition =
-                (Map<?, ?>) (named != null ? named : Json.field(definitions, declaredBy(name)));
-        Map<Object, Object> one = new LinkedHashMap<>();
-        one.put("$schema", all.get("$schema"));
-        one.put("title", "pdctl " + name);
-        one.putAll(definition);
-        call.show(View.body(Json.pretty(one)));
-    }
+String name = String.join(" ", call.arguments());
+Map<String, CommandNode> commands = CommandTree.byPath();
+Map<String, Class<?>> types = definitions(commands);
+Map<String, Object> schema = new LinkedHashMap<>();
+schema.put("$schema", "https://json-schema.org/draft/2020-12/schema");
+if (name.isEmpty()) {
+ Map<String, Object> all = new TreeMap<>();
+ types.forEach((definition, type) -> all.put(definition, JsonSchema.of(type)));
+ schema.put("title", "JSON output that pdctl generates with -o json");
+ schema.put("description", ABOUT);
+ schema.put("$defs", all);
+} else {
+ schema.put("title", "pdctl " + name);
+ schema.putAll(JsonSchema.of(types.containsKey(name) ? types.get(name) : declaredBy(name, commands.get(name))));
+}
+call.show(View.body(Json.pretty(schema)));
+}
 
-    /** Returns the name of the definition that a command declares. */
-    private static String declaredBy(String path) {
-        CommandNode command = CommandTree.byPath().get(path);
+/** Returns the types by the name of their definition, which is usually that of the command. */
+private static Map<String, Class<?>> definitions(Map<String, CommandNode> commands) {
+Map<String, Class<?>> types = new HashMap<>();
+types.put("success", Success.class);
+types.put("error", ErrorReport.Output.class);
+types.put("dry-run", DryRunView.Output.class);
+SHARED.forEach((name, path) -> types.put(name, commands.get(path).schema()));
+commands.forEach((path, command) -> {
+ Class<?> type = command.schema();
+ if (type != null && type != void.class && !types.containsValue(type)) { types.put(path, type); }
+});
+return types;
+}
+
+    
+    private static Class<?> declaredBy(String path, CommandNode command) {
         if (command == null || command.action() == null) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "'" + path + (command == null ? "' is not a command" : "' needs a subcommand"),
                     "'pdctl help' lists the commands, and 'pdctl schema' prints all schemas");
         }
-        if (command.schemaName() == null) {
+        if (command.schema() == null) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "'" + path + "' has no schema in pdctl: it prints PD's response unchanged",
                     "for commands that make a change, see 'pdctl schema success'");
         }
-        if (command.schemaName().isEmpty()) {
+        if (command.schema() == void.class) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
                     "'" + path + "' has no schema: it prints no result of its own as JSON",
                     "'pdctl help " + path + "' describes its output");
         }
-        return command.schemaName();
+        return command.schema();
     }
 }

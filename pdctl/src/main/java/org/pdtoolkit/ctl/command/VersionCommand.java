@@ -16,55 +16,21 @@ final class VersionCommand {
     static CommandNode node() {
         return CommandNode.command("version", "Shows the version of pdctl.", VersionCommand::show)
                 .readsBundle()
-                .schema("version")
+                .schema(Build.class)
                 .example("pdctl version");
     }
 
     static void show(Invocation call) {
-        record Build(
-                String releaseVersion,
-                String edition,
-                String kernelType,
-                String gitHash,
-                String gitBranch,
-                String buildTime) {}
-        Properties file = new Properties();
-        try (InputStream in = VersionCommand.class.getResourceAsStream("/pdctl-build.properties")) {
-            file.load(in);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        Build build =
-                new Build(
-                        file.getProperty("version"),
-                        "Community",
-                        "Classic",
-                        file.getProperty("git.hash"),
-                        file.getProperty("git.branch"),
-                        file.getProperty("time"));
-        call.show(
-                new View() {
-                    @Override
-                    public String raw() {
-                        return "Release Version: v"
-                                + build.releaseVersion
-                                + "\nEdition: "
-                                + build.edition
-                                + "\nKernel Type: "
-                                + build.kernelType
-                                + "\nGit Commit Hash: "
-                                + build.gitHash
-                                + "\nGit Branch: "
-                                + build.gitBranch
-                                + "\nUTC Build Time:  "
-                                + build.buildTime
-                                + "\n";
-                    }
+Properties file = new Properties(); try (InputStream in = VersionCommand.class.getResourceAsStream("/pdctl-build.properties")) { file.load(in); } catch (IOException e) { throw new UncheckedIOException(e); }
+call.show(new Build(file.getProperty("version"), "Community", "Classic", file.getProperty("git.hash"), file.getProperty("git.branch"), file.getProperty("time"))); }
 
-                    @Override
-                    public Object tree() {
-                        return Json.tree(build);
-                    }
-                });
-    }
+private record Build(String releaseVersion, String edition, String kernelType, String gitHash, String gitBranch, String buildTime) implements RecordView {
+@Override public String raw() { return """
+                Release Version: v%s
+                Edition: %s
+                Kernel Type: %s
+                Git Commit Hash: %s
+                Git Branch: %s
+                UTC Build Time:  %s
+                """.formatted(releaseVersion, edition, kernelType, gitHash, gitBranch, buildTime); } }
 }

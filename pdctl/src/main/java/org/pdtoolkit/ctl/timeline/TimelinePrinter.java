@@ -225,28 +225,10 @@ public final class TimelinePrinter {
             boolean ofMember =
                     List.of("leader", "member", "gap").contains(event.kind())
                             && !event.member().isEmpty();
-            Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("time", millis(event.time()));
-            tree.put("event", text(event, names));
-            tree.put("kind", event.kind());
-            tree.put("region", regions.isEmpty() ? null : regions.get(0));
-            tree.put("store", stores.size() == 1 ? stores.get(0) : null);
-            tree.put("member", ofMember ? event.member() : null);
-            tree.put("regions", regions);
-            tree.put("stores", stores);
-            tree.put("count", Math.max(1, event.count()));
-            tree.put("ranges", event.ranges().stream().map(EventView::range).toList());
-            tree.put("details", Json.tree(event.fields()));
-            return tree;
-        }
+            List<EventRecord.Range> ranges = event.ranges().stream().map(EventView::range).toList();
+return Json.tree(new EventRecord(event.time().truncatedTo(ChronoUnit.MILLIS), text(event, names), event.kind(), regions.isEmpty() ? null : regions.get(0), stores.size() == 1 ? stores.get(0) : null, ofMember ? event.member() : null, new EventRecord.Recorded(regions, stores, Math.max(1, event.count()), ranges, event.fields()))); }
 
-        private static Map<String, Object> range(TimelineEvent.KeyRange range) {
-            Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("region", new JsonNumber(range.region()));
-            tree.put("start_key", range.start());
-            tree.put("end_key", range.end());
-            return tree;
-        }
+private static EventRecord.Range range(TimelineEvent.KeyRange range) { return new EventRecord.Range(new JsonNumber(range.region()), range.start(), range.end()); }
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
+import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -85,7 +86,7 @@ public record ClusterCertificates(
      *
      * @param atRestart whether the member could not come back with the files on its disk
      */
-    public record Problem(String member, String text, boolean atRestart) {}
+    public record Problem(String member,@Named("problem") String text,@Named("prevents_restart") boolean atRestart) {}
 
     /**
      * A certificate in use that a member would refuse on a new connection.

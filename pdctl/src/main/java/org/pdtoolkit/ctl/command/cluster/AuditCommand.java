@@ -33,7 +33,7 @@ public final class AuditCommand {
         return CommandNode.command(
                         "audit", "Lists the audit records, newest first.", AuditCommand::list)
                 .readsBundle()
-                .schema("audit")
+                .schema(Entry[].class)
                 .option(
                         "--limit",
                         "N",
@@ -51,7 +51,7 @@ public final class AuditCommand {
                                         "Shows one record, with the old and new values.",
                                         AuditCommand::show)
                                 .readsBundle()
-                                .schema("audit show")
+                                .schema(Entry.class)
                                 .optional("NUMBER", "the record number; default: the newest", null)
                                 .example(SHOW))
                 .with(
@@ -60,7 +60,7 @@ public final class AuditCommand {
                                         "Checks that no record was edited or deleted.",
                                         AuditCommand::verify)
                                 .readsBundle()
-                                .schema("success")
+                                .schema(Success.class)
                                 .example("pdctl audit verify"));
     }
 

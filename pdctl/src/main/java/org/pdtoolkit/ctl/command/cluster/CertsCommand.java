@@ -41,7 +41,7 @@ public final class CertsCommand implements TableView {
                         "Lists the TLS certificates of the members and their clients.",
                         CertsCommand::run)
                 .readsBundle()
-                .schema("certs")
+                .schema(Output.class)
                 .about(
                         "Asks each member, and needs no quorum. The earliest expiry comes first; it"
                                 + " is that of the certificate or of one of its issuers. The status"
@@ -87,47 +87,10 @@ public final class CertsCommand implements TableView {
         return entry.kind().name().toLowerCase(Locale.ROOT);
     }
 
-    private List<?> records() {
-        List<Object> certificates = new ArrayList<>();
-        for (Entry entry : view.entries()) {
-            CertificateSummary certificate = entry.certificate();
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("subject", certificate.subject());
-            json.put("kind", kind(entry));
-            json.put("used_by", List.copyOf(entry.users()));
-            json.put("hosts", certificate.hosts());
-            json.put("roles", List.copyOf(entry.roles()));
-            json.put("issuer", certificate.issuer());
-            json.put("expires", certificate.expires().toString());
-            json.put("expiring_issuer", certificate.expiringIssuer());
-            json.put("status", status(entry));
-            json.put("fingerprint", certificate.fingerprint());
-            List<Refusal> refusals = view.refusalsOf(entry);
-            json.put(
-                    "refused_by",
-                    refusals.stream().map(Refusal::member).distinct().sorted().toList());
-            json.put("refusal_reasons", refusals.stream().map(Refusal::reason).distinct().toList());
-            certificates.add(json);
-        }
-        return certificates;
-    }
+    private Row row(Entry entry) { CertificateSummary certificate = entry.certificate(); List<Refusal> refusals = view.refusalsOf(entry);
+return new Row(certificate.subject(), entry.kind(), List.copyOf(entry.users()), certificate.hosts(), List.copyOf(entry.roles()), certificate.issuer(), certificate.expires(), certificate.expiringIssuer(), status(entry), certificate.fingerprint(), refusals.stream().map(Refusal::member).distinct().sorted().toList(), refusals.stream().map(Refusal::reason).distinct().toList()); }
 
-    @Override
-    public Object tree() {
-        List<Object> problems = new ArrayList<>();
-        for (ClusterCertificates.Problem problem : view.problems()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("member", problem.member());
-            json.put("problem", problem.text());
-            json.put("prevents_restart", problem.atRestart());
-            problems.add(json);
-        }
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("certificates", records());
-        tree.put("problems", problems);
-        tree.put("not_seen", view.notSeen());
-        return tree;
-    }
+    public Object tree() { List<Row> rows = view.entries().stream().map(this::row).toList(); return Json.tree(new Output(rows, view.problems(), view.notSeen())); }
 
     @Override
     public Table table() {
@@ -162,4 +125,8 @@ public final class CertsCommand implements TableView {
     public String render(Screen screen, Colors paint) {
         return table().wrapped(screen.columns(), paint);
     }
+
+private record Output(@Doc("the earliest expiry first")  List<Row> certificates, @Doc("the problems of the members' TLS files")  List<ClusterCertificates.Problem> problems, @Doc("what is missing from the list, and why")  List<String> notSeen) {}
+
+private record Row(String subject, ClusterCertificates.Kind kind, @Doc("the names of the members, pdctl's file, or the addresses of the " + "clients")  List<String> usedBy, List<String> hosts, @Doc("empty while roles are off")  List<String> roles, String issuer, @Doc("the earliest expiry of the certificate and its issuers")  Instant expires, @Doc("the issuer that expires first; empty if the certificate itself " + "does")  String expiringIssuer, @Doc(oneOf = "ok, expiring, expired, refused")  String status, @Doc("SHA-256")  String fingerprint, @Doc("the members that would refuse it on a new connection")  List<String> refusedBy, List<String> refusalReasons) {}
 }

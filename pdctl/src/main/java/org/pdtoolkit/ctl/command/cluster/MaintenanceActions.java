@@ -45,7 +45,7 @@ final class MaintenanceActions {
                                                                 + " frees its space.",
                                                         MaintenanceActions::compact)
                                                 .needsCluster()
-                                                .schema("success"))
+                                                .schema(Success.class))
                                 .about(
                                         "Compacts the key-value store to its current"
                                                 + " revision, then defragments one member at a"
@@ -58,7 +58,7 @@ final class MaintenanceActions {
                                         "Clears an alarm on all members.",
                                         MaintenanceActions::disarm)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
                                 .about(
                                         "Remove the cause first, as 'pdctl doctor' says;"
@@ -70,7 +70,7 @@ final class MaintenanceActions {
                                         "Clears a marker that a restore left.",
                                         MaintenanceActions::clearMarker)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("NAME", String.join(" or ", MARKERS), MARKERS)
                                 .example("pdctl maintenance clear-marker snapshot-recovering"))
                 .with(
@@ -79,7 +79,7 @@ final class MaintenanceActions {
                                         "Resumes a paused checker.",
                                         MaintenanceActions::resumeChecker)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("NAME", "the checker, such as rule or merge", CHECKERS)
                                 .example("pdctl maintenance resume-checker rule"))
                 .with(
@@ -90,7 +90,7 @@ final class MaintenanceActions {
                                                                 + " leader's clock.",
                                                         MaintenanceActions::advanceTso)
                                                 .needsCluster()
-                                                .schema("success"))
+                                                .schema(Success.class))
                                 .about(
                                         "After the clock has jumped ahead, timestamps"
                                                 + " hardly follow it, because the jump may be a"

@@ -84,7 +84,7 @@ public final class UnsafeCommand {
                                         "Deletes a stored record that the leader cannot read.",
                                         UnsafeCommand::deleteRecord)
                                 .needsCluster()
-                                .schema("success"))
+                                .schema(Success.class))
                 .argument("PATH", "the record's path, as shown by 'pdctl doctor'")
                 .about(
                         "Only a record that is marked invalid can be deleted. Scheduling"

@@ -55,7 +55,7 @@ final class DefaultSettings {
                         "Lists the settings that differ from their defaults.",
                         DefaultSettings::showChanged)
                 .collected()
-                .schema("config show changed")
+                .schema(Changed[].class)
                 .about(
                         "'pdctl config reset KEY' restores a default. 'pdctl config export' also"
                                 + " shows the rules, schedulers and store limits.")
@@ -66,7 +66,7 @@ final class DefaultSettings {
         return CommandNode.command(
                         "reset", "Resets a setting to its default.", DefaultSettings::reset)
                 .needsCluster()
-                .schema("success")
+                .schema(Success.class)
                 .argument(
                         "KEY",
                         "the setting, with or without its section",
@@ -80,18 +80,16 @@ final class DefaultSettings {
                         "pdctl config reset leader-schedule-limit");
     }
 
-    private static void showChanged(Invocation call) {
+    private record Changed(@Doc("the setting with its section")  String name, @Doc("as 'config set' takes it")  String value, @Named("default") String usual) {}
+
+private static void showChanged(Invocation call) {
         DefaultSettings settings = new DefaultSettings(call);
-        List<Object> items = new ArrayList<>();
+        List<Changed> items = new ArrayList<>();
         List<List<String>> rows = new ArrayList<>();
         settings.defaults.forEach((path, usual) -> {
             Object value = settings.live.value(path);
             if (!Objects.equals(value, usual)) {
-                Map<String, Object> item = new LinkedHashMap<>();
-                item.put("name", path);
-                item.put("value", text(value));
-                item.put("default", text(usual));
-                items.add(item);
+                items.add(new Changed(path, text(value), text(usual)));
                 rows.add(List.of(path, text(value), text(usual)));
             }
         });

@@ -149,7 +149,7 @@ final class RuleChanges {
                     @Override
                     public Object tree() {
                         Map<Object, Object> tree = new LinkedHashMap<>((Map<?, ?>) result.tree());
-                        tree.put("changes", Effect.tree(effects()));
+                        tree.put("changes", Json.tree(Effect.redacted(effects())));
                         return tree;
                     }
 

@@ -188,16 +188,7 @@ final class SettingsApply {
 
     private void show(String status, String pendingHeading, String verdict) {
         boolean failed = status.equals("failed");
-        call.show(
-                new SettingsReport()
-                        .field("status", status)
-                        .changes("applied", failed ? "Applied:" : "", applied)
-                        .changes("uncertain", "May or may not be applied:", uncertain)
-                        .changes("not_applied", pendingHeading, pending)
-                        .extras(plan.extras())
-                        .field("warnings", preview.warnings())
-                        .field("unchecked", preview.unchecked())
-                        .field("forecast", preview.forecast())
+        SettingsReport.Applied result = new SettingsReport.Applied(status, Effect.redacted(applied), Effect.redacted(uncertain), Effect.redacted(pending), Effect.redacted(plan.extras()), preview.warnings(), preview.unchecked(), preview.forecast()); call.show(new SettingsReport(result).changes(failed ? "Applied:" : "", applied).changes("May or may not be applied:", uncertain).changes(pendingHeading, pending).extras(plan.extras())
                         .lines(status.equals("dry-run") ? preview.lines() : List.of())
                         .line(verdict));
     }

@@ -27,7 +27,7 @@ final class SettingsCommands {
                         "Prints the cluster's settings as a YAML file.",
                         SettingsCommands::export)
                 .readsBundle()
-                .schema("config export")
+                .schema(SettingsExport.Document.class)
                 .option("--out", "FILE", "write to this file instead of standard output")
                 .about(
                         "The file has the settings, placement rules, schedulers, and the labels,"
@@ -46,7 +46,7 @@ final class SettingsCommands {
                                         "Compares the cluster with a settings file.",
                                         SettingsCommands::diff)
                                 .needsCluster()
-                                .schema("config diff"))
+                                .schema(SettingsReport.Diff.class))
                 .about(
                         "Exits with 0 if the cluster matches, with 9 if it differs, and with 2 if"
                                 + " the file has a mistake. If the file says 'complete: true', a"
@@ -62,7 +62,7 @@ final class SettingsCommands {
                                                 "Changes the cluster to match a settings file.",
                                                 call -> new SettingsApply(call, read(call)).run())
                                         .needsCluster()
-                                        .schema("config apply")))
+                                        .schema(SettingsReport.Applied.class)))
                 .flag(PRUNE, "delete the rules, schedulers and labels that a complete file lacks")
                 .about(
                         "Validates the whole file, shows the changes, applies them and reads them"
@@ -129,12 +129,7 @@ final class SettingsCommands {
         List<String> temporary = noteTemporary(call, TemporarySettings.read(call.client()));
         int count = plan.differences().size() + plan.extras().size();
         String verdict = count == 0 ? "matches " : "differs from ";
-        call.show(
-                new SettingsReport()
-                        .field("matches", count == 0)
-                        .changes("changes", "To match the file:", plan.differences())
-                        .extras(plan.extras())
-                        .field("temporary", temporary)
+        SettingsReport.Diff diff = new SettingsReport.Diff(count == 0, Effect.redacted(plan.differences()), Effect.redacted(plan.extras()), temporary); call.show(new SettingsReport(diff).changes("To match the file:", plan.differences()).extras(plan.extras())
                         .line("The cluster " + verdict + source.name() + "."));
         if (count > 0) {
             throw CtlException.alreadyReported(ExitCode.PARTIAL);

@@ -42,7 +42,10 @@ final class SettingsExport implements View {
                     SettingsFile.STORES,
                     "# Limits are in peers per minute. The value \"\" removes a label.\n");
 
-    private final LiveSettings live;
+    @Doc(value = "The settings file. Its other fields are the sections of PD's " + "configuration.", open = true)
+record Document(@Named(SettingsFile.CLUSTER_ID) String clusterId, @Doc(oneOf = "true")  boolean complete, @Doc("group_id, group_index, group_override and rules; absent while " + "placement rules are disabled")  @Named(SettingsFile.RULE_GROUPS) @Nullable List<Map<String, Object>> ruleGroups, @Doc("by name: the settings, true, or false for a default scheduler that" + " was removed")  Map<String, Object> schedulers, @Doc("by id: address, labels, limits and weights")  Map<String, Object> stores) {}
+
+private final LiveSettings live;
     private final Map<String, Object> tree = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -59,15 +62,11 @@ final class SettingsExport implements View {
             }
         }
         tree.putAll(SettingValues.nest(values));
-        if (live.isOn(Setting.ENABLE_PLACEMENT_RULES)) {
-            tree.put(
-                    SettingsFile.RULE_GROUPS,
-                    live.rules().groups().stream().map(this::group).toList());
-        }
-        tree.put(SettingsFile.SCHEDULERS, schedulers());
+        List<Map<String, Object>> groups = live.isOn(Setting.ENABLE_PLACEMENT_RULES) ? live.rules().groups().stream().map(this::group).toList() : null; Map<String, Object> schedulers = schedulers();
         Map<String, Object> stores = new LinkedHashMap<>();
         live.stores().forEach((id, store) -> stores.put(id, store(store)));
-        tree.put(SettingsFile.STORES, stores);
+        // The sections stay after the first two fields, which the map already has.
+tree.putAll(RecordField.valuesOf(new Document(live.clusterId(), true, groups, schedulers, stores)));
         notes.addAll(live.schedulers().notes());
     }
 

@@ -27,7 +27,7 @@ final class SettingsPreview {
     private final List<String> unchecked = new ArrayList<>();
     private final List<Object> warnings = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
-    private Object forecast;
+    private DryRunApi.Plan forecast;
 
     /**
      * Runs the checks.
@@ -94,7 +94,7 @@ final class SettingsPreview {
         unchecked.addAll(preview.unchecked());
         warnings.addAll(preview.outcome().warnings());
         lines.addAll(preview.lines());
-        forecast = Json.tree(preview.outcome().forecast());
+        forecast = preview.outcome().forecast();
     }
 
     /** Returns whether the server has checked a request. Records a rejection with its line. */
@@ -135,7 +135,7 @@ final class SettingsPreview {
     }
 
     /** Returns the forecast as JSON, or null if there is none. */
-    Object forecast() {
+    DryRunApi.Plan forecast() {
         return forecast;
     }
 }

@@ -12,20 +12,23 @@ import org.pdtoolkit.ctl.render.View;
 
 /** The output of {@code config diff} and {@code config apply}: lists of changes, and a verdict. */
 final class SettingsReport implements View {
-    private final Map<String, Object> tree = new LinkedHashMap<>();
+    record Diff(boolean matches, @Doc("before is the value in the cluster, and after that in the file; " + "null stands for an absent object")  List<Effect> changes, @Doc("what a complete file lacks")  List<Effect> notInFile, @Doc("a sentence for each temporary value, or why they could not be read")  List<String> temporary) {}
+
+@Doc("Also printed with --dry-run, and before the error if a request " + "fails. The lists have the form of the changes of config diff.")
+record Applied(@Doc(oneOf = "success, unchanged, dry-run, failed")  String status, List<Effect> applied, @Doc("sent, but the outcome is unknown")  List<Effect> uncertain, List<Effect> notApplied, List<Effect> notInFile, List<String> warnings, List<String> unchecked, @Doc(value = "for all changes together; null if none moves peers", type = "object, null")  DryRunApi.Plan forecast) {}
+
+private final Record result;
     private final List<String> lines = new ArrayList<>();
 
-    SettingsReport field(String name, Object value) {
-        tree.put(name, value);
-        return this;
-    }
+    /** Starts the report of a {@link Diff} or an {@link Applied}. */
+SettingsReport(Record result) { this.result = result; }
 
     /** Adds a list of changes to the JSON, and to the text if it has a heading. */
-    SettingsReport changes(String name, String heading, List<Effect> effects) {
+    SettingsReport changes(String heading, List<Effect> effects) {
         if (!heading.isEmpty() && !effects.isEmpty()) {
             lines.add(listing(heading, effects));
         }
-        return field(name, Effect.tree(effects));
+        return this;
     }
 
     /** Adds what the cluster has and a complete file lacks. */
@@ -34,7 +37,7 @@ final class SettingsReport implements View {
             lines.add("Not in the file; only 'config apply --prune' deletes these:");
             extras.forEach(extra -> lines.add("  " + SafeText.oneLine(extra.name())));
         }
-        return field("not_in_file", Effect.tree(extras));
+        return this;
     }
 
     SettingsReport line(String text) {
@@ -61,7 +64,7 @@ final class SettingsReport implements View {
 
     @Override
     public Object tree() {
-        return tree;
+        return Json.tree(result);
     }
 
     @Override

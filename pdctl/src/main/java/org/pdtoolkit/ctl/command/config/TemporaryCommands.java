@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.config;
 
+import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class TemporaryCommands {
                         "Lists temporary settings and pauses, with their expiry.",
                         TemporaryCommands::list)
                 .collected()
-                .schema("config show temporary")
+                .schema(Item[].class)
                 .about(
                         "BR and Lightning override settings, pause schedulers and checkers, and"
                                 + " label key ranges with schedule=deny, each with a TTL. The other"
@@ -57,7 +58,7 @@ final class TemporaryCommands {
                                         "Ends temporary settings and pauses before they expire.",
                                         TemporaryCommands::clear)
                                 .needsCluster()
-                                .schema("config delete temporary"))
+                                .schema(Ended.class))
                 .varargs("NAME...", "names from 'pdctl config show temporary'")
                 .flag(ALL, "end all temporary settings and pauses")
                 .about(
@@ -119,7 +120,7 @@ final class TemporaryCommands {
     }
 
     /** One temporary value or pause. The time is empty if the server does not report it. */
-    private record Item(String kind, String name, String value, String expires) {
+    private record Item(@Doc(oneOf = "setting, scheduler, checker, label") String kind, String name, String value,@Doc("RFC 3339; empty if the server does not report it") String expires) {
         Item(String kind, String name, String value, Instant expires) {
             this(kind, name, value, expires == null ? "" : Times.utc(expires));
         }
@@ -187,7 +188,7 @@ final class TemporaryCommands {
 
     private static void send(Invocation call, List<String> names, List<Request> requests) {
         if (names.isEmpty()) {
-            call.show(new Summary("No temporary settings or pauses.\n", Map.of("ended", names)));
+            call.show(new Summary("No temporary settings or pauses.\n", new Ended(names)));
             return;
         }
         String all = String.join(", ", names);
@@ -205,7 +206,7 @@ final class TemporaryCommands {
         }
         if (!call.isDryRun()) {
             awaitExpiry(call.client(), names);
-            call.show(new Summary("Ended " + all + ".\n", Map.of("ended", names)));
+            call.show(new Summary("Ended " + all + ".\n", new Ended(names)));
         }
     }
 
@@ -227,4 +228,7 @@ final class TemporaryCommands {
                                 .noneMatch(one ->
                                         names.contains(one.key()) && imminent.test(one.expires())));
     }
+
+@Doc(base = Success.class)
+ private record Ended(@Doc("the names of the settings and pauses")  List<String> ended) {}
 }

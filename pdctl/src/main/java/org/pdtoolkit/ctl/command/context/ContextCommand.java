@@ -38,7 +38,7 @@ public final class ContextCommand {
                         "Lists and manages contexts (named clusters).",
                         ContextCommand::list)
                 .needsCluster()
-                .schema("context")
+                .schema(Object.class)
                 .about(
                         "A context stores a cluster's addresses and TLS files in"
                                 + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
@@ -47,13 +47,13 @@ public final class ContextCommand {
                 .with(
                         CommandNode.command("use", "Sets the default context.", ContextCommand::use)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                                 .example("pdctl context use test"))
                 .with(
                         CommandNode.command("add", "Adds a context.", ContextCommand::add)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("NAME", "letters, digits, - and _")
                                 .flag(
                                         PRODUCTION,
@@ -81,7 +81,7 @@ public final class ContextCommand {
                 .with(
                         CommandNode.command("remove", "Removes a context.", ContextCommand::remove)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                                 .example("pdctl context remove test"));
     }

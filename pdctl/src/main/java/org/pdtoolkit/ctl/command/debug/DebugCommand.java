@@ -54,7 +54,7 @@ public final class DebugCommand {
                                         "Saves the cluster's state, history and logs to a file.",
                                         call -> bundle(call, commands))
                                 .needsCluster()
-                                .schema("debug bundle")
+                                .schema(Object.class)
                                 .argument("FILE", "the zip file to create", CompletionSource.FILES)
                                 .flag(NO_REDACT, "keep region keys and table names")
                                 .flag(

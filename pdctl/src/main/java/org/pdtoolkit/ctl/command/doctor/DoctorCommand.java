@@ -26,7 +26,7 @@ public final class DoctorCommand {
                                 "Checks the cluster for problems and suggests fixes.",
                                 DoctorCommand::run))
                 .readsBundle()
-                .schema("doctor")
+                .schema(CheckReport.Finding[].class)
                 .flag(STRICT, "exit with 9 on a warning too")
                 .flag(ALL, "on a terminal, also list the checks that passed")
                 .about(

@@ -20,7 +20,7 @@ final class GcCorrectCommand {
                                         "Lowers safe points that are ahead of the timestamps.",
                                         GcCorrectCommand::correct)
                                 .needsCluster()
-                                .schema("success"))
+                                .schema(Success.class))
                 .flag("--force", "lower a GC safe point although stores may be running")
                 .about(
                         "Sets each safe point that is more than a minute ahead to the current"

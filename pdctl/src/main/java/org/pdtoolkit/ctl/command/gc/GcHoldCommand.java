@@ -21,7 +21,7 @@ final class GcHoldCommand {
                         "get the hold of the GC safe point",
                         GcApi.HOLD)
                 .collected()
-                .schema("gc-state hold")
+                .schema(GcApi.Hold.class)
                 .about(
                         "After a restore or force-new-cluster, the stored GC safe point may be"
                                 + " below one that a store has seen, on which TiKV panics. PD"
@@ -42,7 +42,7 @@ final class GcHoldCommand {
                                         "Gives the stores the stored GC safe point again.",
                                         GcHoldCommand::release)
                                 .needsCluster()
-                                .schema("success"))
+                                .schema(Success.class))
                 .flag("--force", "release although stores have not restarted")
                 .about(
                         "PD refuses until every store that it knows of has restarted since the"

@@ -30,7 +30,7 @@ public final class GcStateCommand {
                                                         "Shows the GC state of all keyspaces.",
                                                         GcStateCommand::all)
                                                 .collected()
-                                                .schema("gc-state all"))
+                                                .schema(GcStates.class))
                                 .example("pdctl gc-state all"))
                 .with(
                         barriers(
@@ -39,7 +39,7 @@ public final class GcStateCommand {
                                                         "Shows the GC state of one keyspace.",
                                                         GcStateCommand::one)
                                                 .readsBundle()
-                                                .schema("gc-state keyspace"))
+                                                .schema(OfKeyspace.class))
                                 .argument(
                                         "ID",
                                         "the keyspace id, or "
@@ -57,8 +57,7 @@ public final class GcStateCommand {
 
     private static void all(Invocation call) {
         GcStates all = GcStates.all(call.client(), call.flag(EXPIRED), !call.flag(NO_GLOBAL));
-        List<?> states = all.states().stream().map(state -> json("keyspace_id", state)).toList();
-        show(call, new LinkedHashMap<>(Map.of("gc_states", states)), all);
+        show(call, new GcStates(all.states(), global(call, all)), all);
     }
 
     private static void one(Invocation call) {
@@ -71,36 +70,16 @@ public final class GcStateCommand {
                     "for example: " + EXAMPLE);
         }
         GcStates one = GcStates.of(call.client(), id, call.flag(EXPIRED), !call.flag(NO_GLOBAL));
-        Map<String, Object> tree = new LinkedHashMap<>(Map.of("requested_keyspace_id", id));
-        tree.putAll(json("effective_keyspace_id", one.states().get(0)));
-        show(call, tree, one);
+        GcStates.State state = one.states().getFirst(); show(call, new OfKeyspace(id, state.keyspace(), state.ownGc(), state.txn(), state.gc(), state.barriers(), global(call, one)), one);
     }
 
-    private static Map<String, Object> json(String idField, GcStates.State state) {
-        Map<String, Object> tree = new LinkedHashMap<>(Map.of(idField, state.keyspace()));
-        tree.put("is_keyspace_level_gc", state.ownGc());
-        tree.put("txn_safe_point", JsonNumber.unsigned(state.txn()));
-        tree.put("gc_safe_point", JsonNumber.unsigned(state.gc()));
-        tree.put("gc_barriers", state.barriers().stream().map(GcStateCommand::json).toList());
-        return tree;
-    }
+    private record OfKeyspace(long requestedKeyspaceId, @Doc("the keyspace whose safe points apply")  long effectiveKeyspaceId, @Doc("whether the keyspace has its own safe points")  boolean isKeyspaceLevelGc, @Unsigned long txnSafePoint, @Unsigned long gcSafePoint, List<GcStates.Barrier> gcBarriers, @Nullable List<GcStates.Barrier> globalGcBarriers) {}
 
-    private static Map<String, Object> json(GcStates.Barrier barrier) {
-        Map<String, Object> tree = new LinkedHashMap<>(Map.of("barrier_id", barrier.id()));
-        tree.put("barrier_ts", JsonNumber.unsigned(barrier.ts()));
-        tree.put("ttl_seconds", barrier.ttlSeconds());
-        return tree;
-    }
+    private static List<GcStates.Barrier> global(Invocation call, GcStates states) { return call.flag(NO_GLOBAL) ? null : states.global(); }
 
-    private static void show(Invocation call, Map<String, Object> tree, GcStates states) {
-        if (!call.flag(NO_GLOBAL)) {
-            tree.put(
-                    "global_gc_barriers",
-                    states.global().stream().map(GcStateCommand::json).toList());
-        }
+    private static void show(Invocation call, Record result, GcStates states) {
         call.show(
                 new TabularResponse(
-                        Json.pretty(tree),
-                        same -> new GcTables(call).states(states, call.client().now())));
+                        Json.pretty(result), tree -> new GcTables(call).states(states, call.client().now())));
     }
 }

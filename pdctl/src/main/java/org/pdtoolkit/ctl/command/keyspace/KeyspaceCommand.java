@@ -137,10 +137,7 @@ public final class KeyspaceCommand {
         KeyspaceKeys keys =
                 KeyspaceKeys.of(
                         KeyspaceKeys.id(id, "pdctl keyspace range id 1"), call.flag("--raw"));
-        Map<String, String> shown = new TreeMap<>();
-        shown.put("start_key", keys.start());
-        shown.put("end_key", keys.end());
-        call.show(View.body(Json.pretty(shown)));
+        call.show(View.body(Json.pretty(new Range(keys.end(), keys.start()))));
     }
 
     private static void create(Invocation call) {
@@ -245,4 +242,6 @@ public final class KeyspaceCommand {
         }
         ApiCommands.show(call, "list the keyspaces", route);
     }
+
+private record Range(@Doc("hex; exclusive")  String endKey, @Doc("hex; inclusive")  String startKey) {}
 }

@@ -58,14 +58,7 @@ record Event(Instant at, String kind, String subject, String text) implements Ta
     public Object tree() {
         JsonNumber id = subject.matches("\\d+") ? new JsonNumber(subject) : null;
         boolean member = (kind.equals("member") || kind.equals("leader")) && !subject.isEmpty();
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("time", at.truncatedTo(ChronoUnit.MILLIS).toString());
-        tree.put("event", text);
-        tree.put("kind", kind);
-        tree.put("region", kind.equals("operator") ? id : null);
-        tree.put("store", kind.equals("store") ? id : null);
-        tree.put("member", member ? subject : null);
-        return tree;
+        return Json.tree(new EventRecord(at.truncatedTo(ChronoUnit.MILLIS), text, kind, kind.equals("operator") ? id : null, kind.equals("store") ? id : null, member ? subject : null, null));
     }
 
     @Override

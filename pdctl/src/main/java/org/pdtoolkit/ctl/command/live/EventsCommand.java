@@ -45,7 +45,7 @@ public final class EventsCommand {
                                 "Prints past or new changes in the cluster.",
                                 EventsCommand::run)
                         .readsBundle()
-                        .schema("events");
+                        .schema(EventRecord.class);
         TimeOptions.addTo(node, "start of the period; with another filter, default: 24h")
                 .option(STORE, "ID", "only events of these stores", CompletionSource.STORES)
                 .option(REGION, "ID", "only events of these regions")

@@ -80,7 +80,7 @@ public final class WaitCommand {
     /** Returns a subcommand that has the {@code --wait} option. */
     static CommandNode limited(String name, String summary, Action action, String example) {
         return Poller.withWait(
-                        CommandNode.command(name, summary, action).needsCluster().schema("success"),
+                        CommandNode.command(name, summary, action).needsCluster().schema(Success.class),
                         "maximum time to wait, default 5m")
                 .example(example);
     }

@@ -35,7 +35,7 @@ final class AllocatorCommand {
                         "Shows the local TSO allocator of each datacentre.",
                         AllocatorCommand::show)
                 .readsBundle()
-                .schema("tso allocators")
+                .schema(Allocators.class)
                 .about("Local allocators exist only if enable-local-tso is set on the members.")
                 .example("pdctl tso allocators", "pdctl tso allocators -o table")
                 .with(
@@ -44,7 +44,7 @@ final class AllocatorCommand {
                                         "Moves a datacentre's allocator to a member.",
                                         AllocatorCommand::transfer)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("DC", "the datacentre")
                                 .argument("NAME", "the target member", CompletionSource.MEMBERS)
                                 .option(
@@ -167,4 +167,7 @@ final class AllocatorCommand {
             return names;
         }
     }
+
+@Doc("The local TSO allocator of each datacentre.")
+private interface Allocators extends Map<String, MemberApi.Member> {}
 }

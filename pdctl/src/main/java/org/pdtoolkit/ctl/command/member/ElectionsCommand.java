@@ -23,7 +23,7 @@ final class ElectionsCommand {
                         "Shows the recent leader elections and their causes.",
                         ElectionsCommand::show)
                 .readsBundle()
-                .schema("member history")
+                .schema(Election[].class)
                 .about(
                         "TOTAL is the time from the last contact with the previous leader until the"
                                 + " new one served. It has four parts: the time to detect the loss,"

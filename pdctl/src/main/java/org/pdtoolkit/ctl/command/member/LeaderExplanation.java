@@ -40,18 +40,7 @@ import org.pdtoolkit.ctl.render.WordWrap;
  * @param waiting what each member waits for; empty if there is a PD leader
  * @param settling whether the result is likely to change in a moment
  */
-public record LeaderExplanation(
-        String raftLeader,
-        String pdLeader,
-        long term,
-        Map<String, String> allocators,
-        Map<String, List<String>> allocatorWhy,
-        Election election,
-        List<String> why,
-        List<String> next,
-        Map<String, String> waiting,
-        boolean settling)
-        implements TableView {
+public record LeaderExplanation(String raftLeader, @Doc("empty if there is none")  String pdLeader, long term, @Doc("the leader of each timestamp allocator, by its name")  Map<String, String> allocators, List<String> why, @Doc("the sentences that explain the election of each datacentre's " + "allocator")  Map<String, List<String>> allocatorWhy, List<String> next, @Doc("what each member waits for, if there is no PD leader")  Map<String, String> waiting, @Doc(value = "an item of 'member history'", type = "object, null")  Election election) implements TableView, RecordView {
     private static final String TERM = "--term";
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
     private static final long POLL_MILLIS = 250;
@@ -62,7 +51,7 @@ public record LeaderExplanation(
                         "Shows who leads, why that member, and what will change.",
                         LeaderExplanation::run)
                 .collectedWithoutLeader()
-                .schema("explain leader")
+                .schema(LeaderExplanation.class)
                 .option(TERM, "N", "explain the election of an earlier Raft term", List.of("2"))
                 .about(
                         "Names the leaders of Raft, of PD and of each timestamp allocator, and says"
@@ -79,20 +68,22 @@ public record LeaderExplanation(
                         : Ids.decimal(call.option(TERM), "term", "pdctl explain leader --term 4");
         Connection connection = call.settings().connection();
         // With a majority, an election takes only a moment, and its result is what the user wants.
-        LeaderExplanation result =
+        Reading result =
                 Poller.until(
                         call.failFastClient(),
                         connection.isOffline() ? Duration.ZERO : ELECTION_WAIT,
                         POLL_MILLIS,
                         () -> read(connection, wanted),
                         found -> !found.settling());
-        call.show(result);
-        if (result.pdLeader().isEmpty() && !result.settling()) {
+        call.show(result.explanation); if (result.explanation.pdLeader.isEmpty() && !result.settling()) {
             call.note("start the missing members; if they are lost, run 'pdctl recover'");
         }
     }
 
-    private static LeaderExplanation read(Connection connection, String wanted) {
+    /** An explanation, and whether an election is about to change it. */
+private record Reading(LeaderExplanation explanation, boolean settling) {}
+
+private static Reading read(Connection connection, String wanted) {
         MemberStates states = MemberStates.read(connection);
         List<Member> members = states.withRaftStates(connection);
         Member leader =
@@ -129,16 +120,12 @@ public record LeaderExplanation(
         }
         // A new leader writes its record after it has begun to serve.
         boolean unrecorded = election == null && serves && leader.raft() != null;
-        return new LeaderExplanation(
+        LeaderExplanation explanation = new LeaderExplanation(
                 leader == null ? "" : leader.name(),
                 pdLeader,
                 members.stream().mapToLong(Member::term).max().orElse(0),
                 allocators,
-                AllocatorReasons.read(connection, local),
-                election,
-                why(election, pdLeader, allocators),
-                next,
-                waiting,
+                why(election, pdLeader, allocators), AllocatorReasons.read(connection, local), next, waiting, election); return new Reading(explanation,
                 pdLeader.isEmpty() ? states.majorityReachable() : unrecorded);
     }
 
@@ -177,20 +164,7 @@ public record LeaderExplanation(
         return found.orElse(null);
     }
 
-    @Override
-    public Object tree() {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("raft_leader", raftLeader);
-        tree.put("pd_leader", pdLeader);
-        tree.put("term", term);
-        tree.put("allocators", allocators);
-        tree.put("why", why);
-        tree.put("allocator_why", allocatorWhy);
-        tree.put("next", next);
-        tree.put("waiting", waiting);
-        tree.put("election", Json.tree(election));
-        return tree;
-    }
+
 
     @Override
     public Table table() {

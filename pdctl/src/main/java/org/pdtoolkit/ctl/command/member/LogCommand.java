@@ -30,7 +30,7 @@ public final class LogCommand {
     public static CommandNode node() {
         return CommandNode.command(
                         "log", "Shows or sets the log level of a member.", LogCommand::run)
-                .schema("log")
+                .schema(Levels.class)
                 .optional(
                         "LEVEL",
                         "debug, info, warn, error or fatal; default: show all levels",
@@ -98,7 +98,7 @@ public final class LogCommand {
     /** Shows each member's level, which is null if the member does not respond. */
     private static void show(Invocation call) {
         PdClient client = call.client();
-        Map<String, Object> levels = new TreeMap<>();
+        Map<String, String> levels = new TreeMap<>();
         CtlException failure = null;
         for (MemberApi.Member member : client.members().members()) {
             if (member.name().isEmpty()) {
@@ -119,7 +119,7 @@ public final class LogCommand {
         }
         List<List<String>> rows = new ArrayList<>();
         levels.forEach((name, level) ->
-                rows.add(List.of(name, level == null ? "unknown" : level.toString())));
+                rows.add(List.of(name, level == null ? "unknown" : level)));
         call.show(
                 new TabularResponse(
                         Json.pretty(levels), tree -> new Table(List.of("NAME", "LEVEL"), rows)));
@@ -128,4 +128,7 @@ public final class LogCommand {
                     ExitCode.PARTIAL, failure.getMessage(), failure.hint(), failure.getCause());
         }
     }
+
+@Doc(value = "Printed without arguments: the log level by member name; null if " + "the member did not respond.", type = "string, null")
+private interface Levels extends Map<String, String> {}
 }

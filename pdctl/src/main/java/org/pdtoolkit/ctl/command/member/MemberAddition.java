@@ -42,7 +42,7 @@ final class MemberAddition {
         return CommandNode.command(
                         "add", "Adds a member and prints how to start it.", MemberAddition::run)
                 .needsCluster()
-                .schema("member add")
+                .schema(Added.class)
                 .argument("NAME", "the name that the new member will use")
                 .argument(
                         "PEER_URL",
@@ -245,7 +245,7 @@ final class MemberAddition {
             ServerProgram program, String name, Listed added, Membership before) {
         List<String> join = new ArrayList<>();
         before.voters().forEach(voter -> join.addAll(voter.clientUrls()));
-        Map<String, Object> config = new LinkedHashMap<>();
+        Map<String, String> config = new LinkedHashMap<>();
         config.put("name", name);
         config.put("advertise-peer-urls", String.join(",", added.peerUrls()));
         config.put("join", String.join(",", join));
@@ -277,12 +277,7 @@ final class MemberAddition {
                         : "  pdctl wait ready --members "
                                 + (repeated ? before.members().size() : before.members().size() + 1)
                                 + "\n");
-        Map<String, Object> details = new LinkedHashMap<>();
-        details.put("name", name);
-        details.put("member_id", added.id());
-        details.put("is_learner", added.learner());
-        details.put("config", config);
-        return new Summary(text.toString(), details);
+        return new Summary(text.toString(), new Added(name, added.id(), added.learner(), config));
     }
 
     /** Accepts only names that need no quoting in a shell, a file name or a unit name. */
@@ -297,4 +292,7 @@ final class MemberAddition {
         }
         return text;
     }
+
+@Doc(base = Success.class)
+ private record Added(String name, @Doc("an unsigned 64-bit integer in decimal")  String memberId, boolean isLearner, @Doc("the settings to start the member with")  Map<String, String> config) {}
 }

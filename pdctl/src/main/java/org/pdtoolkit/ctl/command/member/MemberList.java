@@ -21,11 +21,14 @@ import org.pdtoolkit.ctl.render.TableView;
 
 /** {@code member list}: the table of {@code member}, and JSON with one flat record per member. */
 record MemberList(PdClient client, MemberView view) implements TableView {
-    static CommandNode node() {
+    @Doc("A field is null if pdctl could not read it.")
+private record Row(@Doc("empty if the member has never started")  String name, @Doc("an unsigned 64-bit integer")  @Unsigned long memberId, boolean isLeader, Boolean isLearner, Boolean health, List<String> clientUrls, String binaryVersion, @Doc("seconds since 1970")  Long startTimestamp, int leaderPriority) {}
+
+static CommandNode node() {
         return CommandNode.command(
                         "list", "Lists the members with their role and health.", MemberList::run)
                 .collectedWithoutLeader()
-                .schema("member list")
+                .schema(Row[].class)
                 .about(
                         "Shows the same table as 'member'. In JSON, 'member' prints PD's"
                                 + " response, while 'member list' adds each member's role, health"
@@ -44,29 +47,13 @@ record MemberList(PdClient client, MemberView view) implements TableView {
         MemberConditions known = MemberConditions.read(client);
         List<MemberApi.Member> members = new ArrayList<>(list.members());
         members.sort(Comparator.comparing(MemberApi.Member::name));
-        List<Object> records = new ArrayList<>();
+        List<Row> records = new ArrayList<>();
         for (MemberApi.Member member : members) {
             boolean unhealthy = known.isUnhealthy(member.id());
-            Map<String, Object> record = new LinkedHashMap<>();
-            record.put("name", member.name());
-            record.put("member_id", new JsonNumber(member.id()));
-            record.put(
-                    "is_leader", !member.name().isEmpty() && member.name().equals(list.leader()));
-            record.put(
-                    "is_learner", known.membership() == null ? null : known.isLearner(member.id()));
-            record.put("health", known.health() == null ? null : !unhealthy);
-            record.put("client_urls", member.clientUrls());
-            record.put("binary_version", member.binaryVersion());
-            record.put(
-                    "start_timestamp",
-                    unhealthy ? null : Cancellation.orElse(() -> startTimestamp(member), null));
-            record.put("leader_priority", member.leaderPriority());
-            records.add(record);
-        }
-        return records;
+            records.add(new Row(member.name(), member.memberId(), !member.name().isEmpty() && member.name().equals(list.leader()), known.membership() == null ? null : known.isLearner(member.id()), known.health() == null ? null : !unhealthy, member.clientUrls(), member.binaryVersion(), unhealthy ? null : Cancellation.orElse(() -> startTimestamp(member), null), member.leaderPriority())); } return Json.tree(records);
     }
 
-    private Object startTimestamp(MemberApi.Member member) {
+    private Long startTimestamp(MemberApi.Member member) {
         PdClient direct = new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
         return direct.getLocal("get the status", MemberApi.STATUS).startTimestamp();
     }

@@ -22,7 +22,7 @@ final class MemberOkToStop {
                         "Checks that PD keeps its quorum if members stop.",
                         MemberOkToStop::run)
                 .readsBundle()
-                .schema("member ok-to-stop")
+                .schema(MemberStopCheck.Output.class)
                 .varargs("NAME...", "the member names")
                 .about(
                         "Exits with 0 if a majority of the voters remains healthy and connected,"

@@ -31,7 +31,7 @@ final class MemberPromotion {
         return CommandNode.command(
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
                 .needsCluster()
-                .schema("success")
+                .schema(Success.class)
                 .argument("NAME", "the learner's name", CompletionSource.LEARNERS)
                 .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -53,13 +54,10 @@ final class MemberReload {
     }
 
     /** What is printed for one member. */
+@Doc("One entry for each member, also with --dry-run.")
     private record Row(
-            String name,
-            String result,
-            List<String> applied,
-            List<String> needsRestart,
-            List<String> warnings,
-            @Added String error) {}
+            String name,@Doc(value = "valid is the success of --dry-run; unknown means that the response" + " was lost", oneOf = "reloaded, valid, rejected, unsupported, unreachable, unknown, " + "failed") String result,@Doc("the options that changed, and 'certificates' if a TLS file changed" + " since the last reload") List<String> applied,@Doc("the options whose new values take effect at the next start") List<String> needsRestart,
+            List<String> warnings,@Doc(type = "string, null") String error) {}
 
     private final Connection connection;
     private final boolean dryRun;
@@ -80,7 +78,7 @@ final class MemberReload {
                         "Reloads the roles, certificates and log level of members.",
                         MemberReload::run)
                 .needsCluster()
-                .schema("member reload")
+                .schema(Row[].class)
                 .varargs("NAME...", "the members to reload; default: all")
                 .about(
                         "Each member validates and rereads its own configuration file and TLS"

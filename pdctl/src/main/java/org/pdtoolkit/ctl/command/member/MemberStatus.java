@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -18,21 +19,19 @@ import org.pdtoolkit.ctl.render.TableView;
 /** {@code member status}: each member's own Raft state. */
 record MemberStatus(List<Row> members) implements TableView {
     /** One member. A field is null if the member or its program does not report it. */
+@Doc("Each member's own Raft state. A field that the member does not " + "report is null.")
     record Row(
             String name,
             String role,
-            Long term,
-            String vote,
+            Long term,@Doc(type = "string, null") String vote,
             String raftLeader,
             Long lastContactMs,
             Long lastIndex,
             Long commitIndex,
             Long appliedIndex,
-            Long snapshotIndex,
-            String storage,
+            Long snapshotIndex,@Doc(type = "string, null") String storage,
             Boolean hasRegions,
-            Long regionCount,
-            String problem) {
+            Long regionCount,@Doc("why the member could not be read; otherwise empty") String problem) {
         static Row of(MemberStates states, Member member) {
             RaftApi.RaftState raft = member.raft();
             if (raft != null) {
@@ -92,7 +91,7 @@ record MemberStatus(List<Row> members) implements TableView {
     static CommandNode node() {
         return CommandNode.command("status", "Shows each member's Raft state.", MemberStatus::show)
                 .collectedWithoutLeader()
-                .schema("member status")
+                .schema(Row[].class)
                 .about(
                         "Asks each member directly, so it works without a quorum. CONTACT is the"
                                 + " time since the member last heard from a leader. SNAPSHOT is"

@@ -70,7 +70,7 @@ final class MemberUpdate {
                                         "Changes the peer URLs of members that move.",
                                         MemberUpdate::run)
                                 .needsCluster()
-                                .schema("member update"))
+                                .schema(Updated.class))
                 .optional("NAME", "the member name", CompletionSource.MEMBERS)
                 .option(PEER_URLS, "URLS", "its new advertised peer URLs, separated by commas")
                 .flag(ALL, "store the peer URLs that the responding members are configured with")
@@ -247,22 +247,17 @@ final class MemberUpdate {
             await("every member to have a leader and the new URLs", this::lagging);
         }
         StringBuilder text = new StringBuilder();
-        List<Map<String, Object>> updated = new ArrayList<>();
+        List<Moved> updated = new ArrayList<>();
         for (Listed member : changes(listed)) {
             text.append("Updated ").append(describe(member)).append(".\n");
-            Map<String, Object> entry = new LinkedHashMap<>();
-            entry.put("name", member.name());
-            entry.put("member_id", member.id());
-            entry.put("previous_peer_urls", member.peerUrls());
-            entry.put("peer_urls", wanted.get(member.id()));
-            updated.add(entry);
+            updated.add(new Moved(member.name(), member.id(), member.peerUrls(), wanted.get(member.id())));
         }
         call.show(
                 new Summary(
                         updated.isEmpty()
                                 ? "The stored peer URLs are up to date.\n"
                                 : text.toString(),
-                        Map.of("updated", updated)));
+                        new Updated(updated)));
     }
 
     private void redirect() {
@@ -362,4 +357,9 @@ final class MemberUpdate {
             call.client().pause(POLL_MILLIS);
         }
     }
+
+@Doc(base = Success.class)
+ private record Updated(List<Moved> updated) {}
+
+private record Moved(String name, String memberId, List<String> previousPeerUrls, List<String> peerUrls) {}
 }

@@ -23,7 +23,7 @@ public final class PingCommand {
     public static CommandNode node() {
         return CommandNode.command(
                         "ping", "Measures the response time of a PD member.", PingCommand::run)
-                .schema("ping")
+                .schema(Ping.class)
                 .option(COUNT, "N", "number of pings, one per second")
                 .about(
                         "Pings the first address that responds, which need not be the"
@@ -44,7 +44,7 @@ public final class PingCommand {
             }
             long from = System.nanoTime();
             Response answer = ping(client);
-            call.show(new PingView(answer.from().toString(), System.nanoTime() - from));
+            call.show(new Ping(answer.from().toString(), System.nanoTime() - from));
         }
     }
 
@@ -64,18 +64,12 @@ public final class PingCommand {
                 "for example: pdctl ping --count 10");
     }
 
-    private record PingView(String endpoint, long nanos) implements View {
+    private record Ping(String endpoint, long nanoseconds) implements RecordView {
         @Override
         public String raw() {
-            return "time: " + GoDuration.formatNanos(nanos) + "\n";
+            return "time: " + GoDuration.formatNanos(nanoseconds) + "\n";
         }
 
-        @Override
-        public Object tree() {
-            Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("endpoint", endpoint);
-            tree.put("nanoseconds", nanos);
-            return tree;
-        }
+
     }
 }

@@ -44,7 +44,7 @@ public final class TsoCommand {
                         "Decodes a TSO into its physical and logical parts.",
                         TsoCommand::run)
                 .readsBundle()
-                .schema("tso")
+                .schema(Tso.class)
                 .optional("TS", "a TSO, in decimal or as 0x and hex digits", List.of())
                 .option(ZONE, "ZONE", "the time zone, such as Asia/Tokyo or +09:00", ZONES)
                 .dashedArguments()
@@ -59,7 +59,7 @@ public final class TsoCommand {
                                         "Allocates a timestamp from the cluster.",
                                         TsoCommand::now)
                                 .needsCluster()
-                                .schema("tso now")
+                                .schema(Tso.class)
                                 .about(
                                         "In a pipe, prints only the number. With"
                                                 + " --dry-run, allocates nothing.")
@@ -67,7 +67,7 @@ public final class TsoCommand {
                 .with(
                         CommandNode.command("at", "Converts a time to a TSO.", TsoCommand::at)
                                 .readsBundle()
-                                .schema("tso now")
+                                .schema(Tso.class)
                                 .argument(
                                         "TIME",
                                         "a time, or an age such as 10m",
@@ -178,13 +178,7 @@ public final class TsoCommand {
 
         @Override
         public Object tree() {
-            Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("tso", new JsonNumber(Long.toUnsignedString(ts)));
-            tree.put("hex", "0x" + Long.toHexString(ts));
-            tree.put("physical_ms", physicalMillis());
-            tree.put("logical", logical());
-            tree.put("time", Instant.ofEpochMilli(physicalMillis()).toString());
-            return tree;
+            Instant time = Instant.ofEpochMilli(physicalMillis()); return Json.tree(new Tso(ts, "0x" + Long.toHexString(ts), physicalMillis(), logical(), time));
         }
 
         /** Formats the time like Go: {@code 2022-09-14 20:45:16.467 +0000 UTC}. */
@@ -234,4 +228,6 @@ public final class TsoCommand {
             text.append("0".repeat(digits - number.length())).append(number);
         }
     }
+
+private record Tso(@Doc("an unsigned 64-bit integer")  @Unsigned long tso, String hex, @Doc("milliseconds since 1970")  long physicalMs, long logical, Instant time) {}
 }

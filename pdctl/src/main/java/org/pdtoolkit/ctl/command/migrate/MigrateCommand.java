@@ -52,7 +52,7 @@ public final class MigrateCommand {
                                         "Saves the state that 'verify' compares.",
                                         MigrateCommand::record)
                                 .needsCluster()
-                                .schema("success")
+                                .schema(Success.class)
                                 .argument("FILE", "the JSON file to create or replace")
                                 .about("Allocates one timestamp and one id.")
                                 .example("pdctl migrate record before.json"))
@@ -64,7 +64,7 @@ public final class MigrateCommand {
                                                 + " script from 'plan'.",
                                         MigrateCommand::leader)
                                 .needsCluster()
-                                .schema("migrate leader")
+                                .schema(Leader.class)
                                 .hidden())
                 .with(saveRegionsNode())
                 .with(loadRegionsNode())
@@ -79,7 +79,7 @@ public final class MigrateCommand {
                         "Compares the cluster with its state before a move.",
                         MigrateCommand::verify)
                 .needsCluster()
-                .schema("doctor")
+                .schema(CheckReport.Finding[].class)
                 .argument("FILE", "the file from 'migrate record'")
                 .option("--wait", "DURATION", "repeat while there are differences")
                 .about(
@@ -97,7 +97,7 @@ public final class MigrateCommand {
                         "Saves the regions and their leaders, for the script from 'plan'.",
                         RegionTransfer::save)
                 .needsCluster()
-                .schema("migrate save-regions")
+                .schema(RegionTransfer.Saved.class)
                 .argument("FILE", "the file to create or replace")
                 .hidden();
     }
@@ -108,7 +108,7 @@ public final class MigrateCommand {
                         "Sends saved regions to the leader, for the script from 'plan'.",
                         call -> RegionTransfer.load(call, waitNanos(call)))
                 .needsCluster()
-                .schema("success")
+                .schema(Success.class)
                 .argument("FILE", "the file from 'migrate save-regions'")
                 .option("--wait", "DURATION", "how long to wait for a leader and for the routes")
                 .about("Exits with 9 if the cluster serves, but some of the routes are missing.")
@@ -121,7 +121,7 @@ public final class MigrateCommand {
                         "Checks that new members never had a leader, for the script from 'plan'.",
                         DiscardCheck::run)
                 .needsCluster()
-                .schema("doctor")
+                .schema(CheckReport.Finding[].class)
                 .argument("DIR", "the directory with the members' data")
                 .varargs("NAME", "the names of all members")
                 .hidden();
@@ -140,7 +140,7 @@ public final class MigrateCommand {
                                             return null;
                                         }))
                 .needsCluster()
-                .schema("success")
+                .schema(Success.class)
                 .option("--wait", "DURATION", "how long to repeat while the leader changes")
                 .argument("FILE", "the file from 'migrate record'")
                 .varargs("NAME", "the members to leave out")
@@ -178,7 +178,7 @@ public final class MigrateCommand {
                         "Reports what blocks a move and what would be lost.",
                         MigrateCommand::check)
                 .needsCluster()
-                .schema("doctor")
+                .schema(CheckReport.Finding[].class)
                 .option(
                         "--heap",
                         "SIZE",
@@ -204,7 +204,7 @@ public final class MigrateCommand {
                         "Prints a Bash script that moves this cluster, and moves it back.",
                         MigrationScript::print)
                 .needsCluster()
-                .schema("migrate plan")
+                .schema(MigrationScript.Plan.class)
                 .option(
                         MigrationScript.UNIT,
                         "UNIT",
@@ -309,18 +309,12 @@ public final class MigrateCommand {
     private static void leader(Invocation call) {
         LiveCluster cluster = new LiveCluster(call);
         MemberStates.Member leader = cluster.confirmedLeader();
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("program", cluster.program().toString());
-        fields.put("cluster_id", cluster.id());
-        fields.put("leader", leader.name());
-        fields.put("term", leader.status().term());
-        fields.put(
-                "members",
-                cluster.members().stream()
-                        .map(member -> member.label() + "=" + String.join(",", member.peerUrls()))
-                        .collect(Collectors.joining(" ")));
-        String line =
-                fields.values().stream().map(String::valueOf).collect(Collectors.joining(" "));
-        call.show(new Summary(line + "\n", fields));
+        String members = cluster.members().stream().map(member -> member.label() + "=" + String.join(",", member.peerUrls())).collect(Collectors.joining(" "));
+String program = cluster.program().toString(); long term = leader.status().term();
+String line = String.join(" ", program, cluster.id(), leader.name(), "" + term, members);
+call.show(new Summary(line + "\n", new Leader(program, cluster.id(), leader.name(), term, members)));
     }
+
+@Doc(base = Success.class)
+ private record Leader(String program, String clusterId, String leader, long term, @Doc("NAME=PEER_URLS of each member, separated by spaces")  String members) {}
 }

@@ -68,7 +68,7 @@ final class MigrationScript {
         String script =
                 Resources.text("migrate.bash")
                         .replace("# @CLUSTER@\n", new MigrationScript(call).description());
-        call.show(new Summary(script, Map.of("script", script)));
+        call.show(new Summary(script, new Plan(script)));
     }
 
     private String description() {
@@ -211,4 +211,7 @@ final class MigrationScript {
                 "cannot plan the move of " + member.label() + ": " + why,
                 "fix or delete the member; 'pdctl migrate check' lists other obstacles");
     }
+
+@Doc(base = Success.class)
+ record Plan(@Doc("the Bash script")  String script) {}
 }

@@ -58,7 +58,7 @@ final class RegionTransfer {
             call.show(
                     new Summary(
                             count + " regions saved to file " + name + "\n",
-                            Map.of("regions", count)));
+                            new Saved(count)));
         } catch (IOException | InvalidPathException e) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -142,4 +142,7 @@ final class RegionTransfer {
         boolean complete = status.isEmpty() || status.endsWith(ALL_READ);
         uploadFailure = complete ? "" : "; the saved regions were not loaded: " + status;
     }
+
+@Doc(base = Success.class)
+ record Saved(@Doc("the number of saved regions")  long regions) {}
 }

@@ -36,7 +36,7 @@ public final class TiupCommand {
                                         "Publishes pd-toolkit to your own TiUP mirror.",
                                         TiupCommand::publish)
                                 .needsCluster()
-                                .schema("tiup publish")
+                                .schema(Published.class)
                                 .argument(
                                         "FILE", "pd-toolkit's TiUP package", CompletionSource.FILES)
                                 .option(
@@ -77,7 +77,7 @@ public final class TiupCommand {
                         "Makes TiUP's upgrades keep a program, for the script from 'plan'.",
                         TiupCommand::pinAfterMove)
                 .needsCluster()
-                .schema("migrate pin")
+                .schema(Pinned.class)
                 .argument("CLUSTER", "the cluster's name in TiUP")
                 .argument("FILE", "pd-toolkit's TiUP package")
                 .argument("PROGRAM", "pd-node or pd-server")
@@ -118,13 +118,7 @@ public final class TiupCommand {
                         : (call.isDryRun() ? ".\nWould pin " : ".\nPinned ")
                                 + name
                                 + " to it, so that upgrades keep pd-node.\n";
-        Map<String, Object> details = new LinkedHashMap<>();
-        details.put("mirror", mirror);
-        details.put("version", archive.version());
-        details.put("platform", archive.platform());
-        details.put("published", needed && !call.isDryRun());
-        details.put("topology", lines);
-        call.show(new Summary(text, details));
+        boolean published = needed && !call.isDryRun(); call.show(new Summary(text, new Published(mirror, archive.version(), archive.platform(), published, lines)));
     }
 
     private static boolean needsPublishing(
@@ -256,7 +250,7 @@ public final class TiupCommand {
                                 + name;
             }
         }
-        call.show(new Summary(text + "\n", Map.of("message", text)));
+        call.show(new Summary(text + "\n", new Pinned(text)));
     }
 
     /** Returns the package if a pin of its version would install it on this cluster. */
@@ -275,4 +269,10 @@ public final class TiupCommand {
     static String publishCommand(Path file) {
         return "pdctl tiup publish " + ShellCommands.quoted(file.toString());
     }
+
+@Doc(base = Success.class)
+ private record Published(String mirror, String version, String platform, @Doc("false in a dry run, or if the mirror already had the package")  boolean published, @Doc("the lines for the topology of a new cluster")  String topology) {}
+
+@Doc(base = Success.class)
+ private record Pinned(String message) {}
 }

@@ -291,57 +291,25 @@ public final class Plan implements View {
         return new Table(List.of("MEMBER", "VOTER", "STATE", "LOG"), rows);
     }
 
-    @Override
-    public Object tree() {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("situation", word(situation));
-        tree.put("summary", summary);
-        tree.put("members", nodes.stream().map(Plan::tree).toList());
-        tree.put("warnings", warnings);
-        tree.put("steps", steps.stream().map(Plan::tree).toList());
-        tree.put("check", situation == Situation.HEALTHY ? "" : check());
-        tree.put("findings", findings.stream().map(Plan::word).toList());
-        tree.put("histories", clusters.stream().map(Plan::tree).toList());
-        return tree;
-    }
+    public Object tree() {  return Json.tree(new Output(situation, summary, nodes.stream().map(Member::of).toList(), warnings, steps.stream().map(one -> new Task(one.state, one.text, one.commands)).toList(), situation == Situation.HEALTHY ? "" : check(), List.copyOf(findings), clusters.stream().map(Lineage::of).toList())); }
 
-    private static Object tree(Cluster cluster) {
-        History history = cluster.history();
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("id", history.id());
-        tree.put("predecessor", history.predecessor());
-        tree.put("origin", history.origin());
-        tree.put("started", history.started() == null ? "" : history.started().toString());
-        tree.put("raft_cluster_id", cluster.group().raftClusterId());
-        tree.put("cluster_id", cluster.group().clusterId());
-        tree.put("serves", cluster.hasQuorum());
-        tree.put("members", cluster.nodes().stream().map(Plan::tree).toList());
-        return tree;
-    }
 
-    private static Object tree(Node node) {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("name", node.name());
-        tree.put("learner", node.learner());
-        tree.put("state", node.state());
-        if (node.log() != null && node.log().exact()) {
-            tree.put("last_log_term", new JsonNumber(Long.toString(node.log().lastTerm())));
-            tree.put("last_log_index", new JsonNumber(Long.toString(node.log().lastIndex())));
-        }
-        tree.put("address", node.address());
-        tree.put("problem", node.problem());
-        return tree;
-    }
 
-    private static Object tree(Step step) {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("state", word(step.state()));
-        tree.put("text", step.text());
-        tree.put("commands", step.commands());
-        return tree;
-    }
+
+
+
 
     private static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
+
+record Output(Situation situation, String summary, List<Member> members, List<String> warnings, List<Task> steps, @Doc("the command to run after the steps; empty if healthy")  String check, List<Finding> findings, @Doc("Ids are unsigned decimals. A string is empty if its value is " + "unknown.")  List<Lineage> histories) {}
+
+private record Task(State state, String text, List<String> commands) {}
+
+private record Lineage(String id, String predecessor, @Doc(oneOf = ", bootstrap, restore, forced, upgrade")  String origin, String started, String raftClusterId, String clusterId, boolean serves, List<Member> members) {
+static Lineage of(Cluster cluster) { History history = cluster.history(); return new Lineage(history.id(), history.predecessor(), history.origin(), Objects.toString(history.started(), ""), cluster.group().raftClusterId(), cluster.group().clusterId(), cluster.hasQuorum(), cluster.nodes().stream().map(Member::of).toList()); } }
+
+private record Member(String name, boolean learner, @Doc(oneOf = "leader, follower, learner, leaderless, unknown, unreachable, " + "stopped")  String state, @Nullable Long lastLogTerm, @Nullable Long lastLogIndex, @Doc("the client URL at which the member responds; otherwise empty")  String address, @Doc("why the member is unreachable; otherwise empty")  String problem) {
+static Member of(Node node) { boolean exact = node.log() != null && node.log().exact(); return new Member(node.name(), node.learner(), node.state(), exact ? node.log().lastTerm() : null, exact ? node.log().lastIndex() : null, node.address(), node.problem()); } }
 }

@@ -28,7 +28,7 @@ public final class RecoverCommand {
                         "Prints the steps to recover a lost PD or region quorum.",
                         RecoverCommand::run)
                 .needsCluster()
-                .schema("recover")
+                .schema(Plan.Output.class)
                 .option("--lost", "NAME,...", "the members or hosts that cannot return")
                 .option("--inspected", "FILE", "JSON from 'pd-node storage inspect'; repeatable")
                 .option("--rejoin", "NAME=HOST,...", "the members to add again")

@@ -46,7 +46,7 @@ final class HotMapCommand {
                 CommandNode.command(
                                 "map", "Draws the load by key range and time.", HotMapCommand::run)
                         .readsBundle()
-                        .schema("hot map");
+                        .schema(HeatMap.Output.class);
         return TimeOptions.addTo(
                         TableOption.addTo(map), "start of the period; default: 1h before its end")
                 .option(BY, "WHAT", "write (default) or read", SUBJECTS)

@@ -23,7 +23,7 @@ public final class KeyCommand {
                         "Converts a key to hex, escaped and table notation.",
                         KeyCommand::run)
                 .readsBundle()
-                .schema("key")
+                .schema(Forms.class)
                 .argument("KEY", "a key in hex, raw, escaped or table notation, or its name")
                 .option(
                         "--format",
@@ -48,7 +48,7 @@ public final class KeyCommand {
         boolean plain = typed != null && typed.couldBePlainText() && !call.names().isOn();
         byte[] key = plain ? Keys.parse(text, notation) : KeyArgument.parse(call, text, notation);
         String name = call.names().nameOf(Bytes.wrap(key));
-        call.show(new Forms(key, name));
+        call.show(new Forms(HexFormat.of().withUpperCase().formatHex(key), Keys.escape(key), KeyText.of(key), name));
         if (plain && "table".equals(notation)) {
             call.note("'" + text + "' was read as plain bytes; for the table, pass --names");
         }
@@ -59,29 +59,6 @@ public final class KeyCommand {
         }
     }
 
-    private record Forms(byte[] key, String sqlName) implements View {
-        @Override
-        public Map<String, Object> tree() {
-            Map<String, Object> forms = new LinkedHashMap<>();
-            forms.put("hex", HexFormat.of().withUpperCase().formatHex(key));
-            forms.put("encode", Keys.escape(key));
-            forms.put("table", KeyText.of(key));
-            if (!sqlName.isEmpty()) {
-                forms.put("name", sqlName);
-            }
-            return forms;
-        }
-
-        @Override
-        public String raw() {
-            StringBuilder text = new StringBuilder();
-            tree().forEach((name, form) ->
-                    text.append(name)
-                            .append(": ")
-                            .append(" ".repeat("encode".length() - name.length()))
-                            .append(name.equals("name") ? SafeText.oneLine(sqlName) : form)
-                            .append('\n'));
-            return text.toString();
-        }
-    }
+    private record Forms(String hex, @Doc("backslash-escaped, as in TiKV's logs")  String encode, @Doc("t45_r7 for row 7 of table 45; same as encode for other keys")  @Named("table") String notation, @Doc("with --names: shop.orders row 7, if TiDB knows the table")  @Omitted String name) implements RecordView {
+@Override public String raw() { return "hex:    %s\nencode: %s\ntable:  %s\n".formatted(hex, encode, notation) + (name.isEmpty() ? "" : "name:   " + SafeText.oneLine(name) + "\n"); } }
 }

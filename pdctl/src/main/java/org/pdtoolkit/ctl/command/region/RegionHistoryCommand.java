@@ -39,7 +39,7 @@ final class RegionHistoryCommand {
                                 "Shows what happened to the regions that held a key.",
                                 RegionHistoryCommand::byKey)
                         .readsBundle()
-                        .schema("events")
+                        .schema(EventRecord.class)
                         .argument("KEY", "the key, in hex unless --format is given")
                         .option(
                                 FORMAT,
@@ -52,7 +52,7 @@ final class RegionHistoryCommand {
                                 "Shows what happened to a region, across splits and merges.",
                                 RegionHistoryCommand::byId)
                         .readsBundle()
-                        .schema("events")
+                        .schema(EventRecord.class)
                         .optional("ID", "the region id; the region may no longer exist", List.of());
         return withPeriod(TableOption.addTo(byId))
                 .about(

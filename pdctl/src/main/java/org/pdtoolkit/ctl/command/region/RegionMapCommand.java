@@ -27,7 +27,7 @@ final class RegionMapCommand {
                                         "Draws a heat map of the key space.",
                                         RegionMapCommand::run)
                                 .readsBundle()
-                                .schema("region map"))
+                                .schema(Slices.Slice[].class))
                 .option(BY, "WHAT", "store (default), size or heat", SUBJECTS)
                 .about(
                         "By store: each row is a store and each column a slice of the"

@@ -29,23 +29,12 @@ final class Slices {
     /**
      * Returns the JSON output of {@code region map}: one object for each of up to 100 key ranges.
      */
-    static List<Map<String, Object>> tree(List<RegionSummary> regions) {
-        List<Map<String, Object>> tree = new ArrayList<>();
-        for (List<RegionSummary> slice : of(regions, JSON_SLICE_COUNT)) {
-            Map<String, Object> item = new LinkedHashMap<>();
-            item.put("start_key", slice.get(0).startKey());
-            item.put("regions", slice.size());
-            item.put("size_mib", slice.stream().mapToLong(RegionSummary::sizeMib).sum());
-            item.put("flow_bytes", slice.stream().mapToLong(RegionSummary::flowBytes).sum());
-            Map<Long, Integer> leaders = new TreeMap<>();
-            slice.forEach(region -> leaders.merge(region.leaderStore(), 1, Integer::sum));
-            Map<String, Object> named = new LinkedHashMap<>();
-            leaders.forEach((store, led) -> named.put(Long.toString(store), led));
-            item.put("leaders", named);
-            tree.add(item);
-        }
-        return tree;
-    }
+    static Object tree(List<RegionSummary> regions) { return Json.tree(of(regions, JSON_SLICE_COUNT).stream().map(Slice::of).toList()); }
+
+@Doc("Slices of the key space, from the first key to the last.")
+record Slice(@Doc("hex; empty for the first slice")  String startKey, int regions, long sizeMib, @Doc("bytes written and read in the last minute")  long flowBytes, @Doc("the number of leaders by store id")  Map<Long, Long> leaders) {
+static Slice of(List<RegionSummary> slice) { Map<Long, Long> leaders = new TreeMap<>(); slice.forEach(region -> leaders.merge(region.leaderStore(), 1L, Long::sum));
+return new Slice(slice.getFirst().startKey(), slice.size(), slice.stream().mapToLong(RegionSummary::sizeMib).sum(), slice.stream().mapToLong(RegionSummary::flowBytes).sum(), leaders); } }
 
     /** Returns the region count and total size, such as "302 regions, 19.0 GiB". */
     static String total(List<RegionSummary> regions) {

@@ -47,7 +47,7 @@ final class TiflashKeys {
                                         "Finds regions whose end key TiFlash cannot read.",
                                         TiflashKeys::run)
                                 .readsBundle()
-                                .schema("region invalid-tiflash-key"))
+                                .schema(Scan.class))
                 .option("--limit", "N", "regions per request; " + LIMIT + " is the default")
                 .flag("--auto-fix", "merge each such region with the next one")
                 .example("pdctl region invalid-tiflash-key");
@@ -59,7 +59,7 @@ final class TiflashKeys {
                 call.option("--limit") == null
                         ? Integer.toString(LIMIT)
                         : RegionCommand.limit(call.option("--limit"));
-        List<Object> results = new ArrayList<>();
+        List<Result> results = new ArrayList<>();
         int count = 0;
         RegionInfo open = null;
         String from = "";
@@ -81,12 +81,7 @@ final class TiflashKeys {
                 break;
             }
         } while (!from.isEmpty());
-        Map<String, Object> shown = new LinkedHashMap<>();
-        shown.put("scan_count", count);
-        shown.put("scan_duration", GoDuration.formatNanos(System.nanoTime() - begin));
-        shown.put("count", results.size());
-        shown.put("results", results);
-        call.show(View.body(Json.pretty(shown)));
+        String took = GoDuration.formatNanos(System.nanoTime() - begin); call.show(View.body(Json.pretty(new Scan(count, took, results.size(), results))));
     }
 
     /**
@@ -104,30 +99,17 @@ final class TiflashKeys {
         return cut ? ByteBuffer.wrap(key).getLong(TABLE) ^ Long.MIN_VALUE : null;
     }
 
-    private static Map<String, Object> result(Invocation call, RegionInfo region, RegionInfo next) {
-        Map<String, Object> result = new LinkedHashMap<>();
-        result.put("region_id", JsonNumber.unsigned(region.id()));
-        result.put("key", region.endKey());
-        result.put("table_id", table(region));
-        result.put("status", "merge_skipped");
-        if (call.flag("--auto-fix")) {
-            merge(call, region, next, result);
-        }
-        return result;
-    }
+    private static Result result(Invocation call, RegionInfo region, RegionInfo next) {
+String status = "merge_skipped"; String failure = null;
+if (call.flag("--auto-fix")) { Merge merge = new Merge("merge-region", region.id(), next.id());
+try { call.client().call("merge the regions", SchedulingApi.ADD_OPERATOR, merge); status = "merge_request_sent"; } catch (CtlException e) { status = "merge_failed"; failure = e.getMessage(); } }
+return new Result(region.id(), region.endKey(), table(region), status, failure); }
 
-    private static void merge(
-            Invocation call, RegionInfo region, RegionInfo next, Map<String, Object> result) {
-        Map<String, Object> order = new TreeMap<>();
-        order.put("name", "merge-region");
-        order.put("source_region_id", JsonNumber.unsigned(region.id()));
-        order.put("target_region_id", JsonNumber.unsigned(next.id()));
-        try {
-            call.client().call("merge the regions", SchedulingApi.ADD_OPERATOR, order);
-            result.put("status", "merge_request_sent");
-        } catch (CtlException e) {
-            result.put("status", "merge_failed");
-            result.put("description", e.getMessage());
-        }
-    }
+private record Merge(String name, @Unsigned long sourceRegionId, @Unsigned long targetRegionId) {}
+
+private record Scan(@Doc("the number of regions scanned")  int scanCount, @Doc("such as 12.5ms")  String scanDuration, int count, List<Result> results) {}
+
+private record Result(@Unsigned long regionId, @Doc("the region's end key in hex")  String key, long tableId, @Doc(oneOf = "merge_skipped, merge_request_sent, merge_failed")  String status, @Doc("why the merge failed")  @Nullable String description) {}
+
+
 }

@@ -30,7 +30,7 @@ public final class ExplainCommand {
                                         "Shows each checker's decision for a region.",
                                         call -> explain(call, "region"))
                                 .needsCluster()
-                                .schema("explain")
+                                .schema(SchedulingApi.Finding[].class)
                                 .argument("ID", "the region id")
                                 .example("pdctl explain region 2"))
                 .with(
@@ -40,7 +40,7 @@ public final class ExplainCommand {
                                                 + " from a store.",
                                         call -> explain(call, "store"))
                                 .readsBundle()
-                                .schema("explain")
+                                .schema(SchedulingApi.Finding[].class)
                                 .about(
                                         "For an Offline store, also shows what is left"
                                                 + " to drain and why it does not move.")

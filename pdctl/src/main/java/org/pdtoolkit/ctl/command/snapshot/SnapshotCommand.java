@@ -36,7 +36,7 @@ public final class SnapshotCommand {
                                         "Saves a snapshot of the replicated data to a file.",
                                         SnapshotCommand::save)
                                 .needsCluster()
-                                .schema("snapshot save")
+                                .schema(Saved.class)
                                 .argument(
                                         "FILE",
                                         "the file to create or replace",
@@ -82,13 +82,7 @@ public final class SnapshotCommand {
                         call.client(DATA_TIMEOUT).connection(),
                         source.endpoint(),
                         fenced == null ? () -> {} : fenced::requireUnchanged);
-        Map<String, Object> details = new LinkedHashMap<>();
-        details.put("file", target.toString());
-        details.put("bytes", download.bytes());
-        details.put("checksum", digest);
-        details.put("endpoint", source.endpoint().toString());
-        details.put("revision", source.revision());
-        details.put("stale", source.stale());
+        Saved details = new Saved(target.toString(), download.bytes(), digest, source.endpoint().toString(), source.revision(), source.stale());
         call.show(
                 new Summary(
                         "Saved "
@@ -99,4 +93,7 @@ public final class SnapshotCommand {
                                 + ", checksum verified\n",
                         details));
     }
+
+@Doc(base = Success.class)
+ private record Saved(String file, long bytes, @Doc("the SHA-256 of the file without its last 32 bytes")  String checksum, String endpoint, @Doc("the snapshot has at least this revision")  long revision, @Doc("whether the member failed the linearizable read")  boolean stale) {}
 }

@@ -58,7 +58,7 @@ public final class LabelCommand {
                                                 + " region's replicas.",
                                         LabelCommand::isolation)
                                 .readsBundle()
-                                .schema("label isolation")
+                                .schema(IsolationView.class)
                                 .optional(
                                         "KEY",
                                         "only regions isolated at this label",
@@ -86,40 +86,33 @@ public final class LabelCommand {
                 RegionScan.list(call.client().call("get the regions", RegionApi.REGIONS).body());
         List<String> keys = RegionStates.locationLabels(call.client());
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
-        Map<String, Object> counts = new TreeMap<>();
-        Map<String, Object> labels = new TreeMap<>(Comparator.comparing(BigInteger::new));
+        Map<String, Long> counts =  new TreeMap<>();
+        Map<String, String> labels = new TreeMap<>(Comparator.comparing(BigInteger::new));
         for (Region region : regions) {
             int level = Isolation.level(region, stores::get, keys);
             boolean known =
                     region.peers().stream().anyMatch(peer -> stores.containsKey(peer.storeId()));
             String label = known && level < keys.size() ? keys.get(level) : "none";
             if (only.isEmpty() || only.equals(label)) {
-                counts.merge(label, 1, (a, b) -> (Integer) a + (Integer) b);
+                counts.merge(label, 1L, Long::sum);
                 labels.put(Long.toUnsignedString(region.id()), label);
             }
         }
-        call.show(new IsolationView(counts, new LinkedHashMap<>(labels)));
+        call.show(new IsolationView(counts, labels));
     }
 
-    private record IsolationView(Map<String, Object> counts, Map<String, Object> regions)
-            implements View {
+    private record IsolationView(@Doc("the number of regions by isolation level (a label, or none)")  @Named("label-count") Map<String, Long> counts, @Doc("the isolation level by region id")  @Named("region-map") Map<String, String> regions) implements RecordView {
         @Override
         public String raw() {
             return "label-count:" + goMap(counts) + ",region-map:" + goMap(regions) + "\n";
         }
 
-        private static String goMap(Map<String, Object> map) {
+        private static String goMap(Map<String, ?> map) {
             List<String> entries = new ArrayList<>();
             map.forEach((key, value) -> entries.add(key + ":" + value));
             return "map[" + String.join(" ", entries) + "]";
         }
 
-        @Override
-        public Object tree() {
-            Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("label-count", counts);
-            tree.put("region-map", regions);
-            return tree;
-        }
+
     }
 }

@@ -35,7 +35,7 @@ final class OkToStopCommand {
                                 "Checks that every region keeps a quorum if stores stop.",
                                 OkToStopCommand::run)
                         .readsBundle()
-                        .schema("store ok-to-stop");
+                        .schema(OutageApi.Verdict.class);
         return StoreSelection.addTiflashFlags(StoreSelection.addTo(node))
                 .flag(NO_WAIT, "do not wait; may miss a failure of the last 15 s")
                 .about(

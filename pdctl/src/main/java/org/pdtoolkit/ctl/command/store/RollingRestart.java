@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.store;
 
+import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -200,28 +201,21 @@ final class RollingRestart {
     }
 
     /** The outcome for one store. A dry run has the reason, and a restart its duration. */
-    private record Result(
-            int step,
+    private record Result(@Doc("stores with the same step restart together") int step,
             @Unsigned long storeId,
-            String address,
-            String result,
-            String engine,
-            @Nullable String reason,
-            @Nullable Long seconds) {
+            String address,@Doc(oneOf = "restarted, would restart, not safe") String result,@Doc(oneOf = "tikv, tiflash, tiflash_compute") String engine,@Doc("the duration of the step; absent in a dry run") @Nullable Long seconds,@Doc("why the step is not safe; only in a dry run") @Nullable String reason) {
         Result(int step, StoreStatus store, String result, String reason, Long seconds) {
             this(
                     step,
                     store.id(),
                     store.address(),
                     result,
-                    store.info().kind().engine(),
-                    reason,
-                    seconds);
+                    store.info().kind().engine(), seconds, reason);
         }
     }
 
     private void showResults() {
-        call.show(new TabularResponse(Json.pretty(Map.of("stores", results)), tree -> table()));
+        call.show(new TabularResponse(Json.pretty(new Output(results)), tree -> table()));
     }
 
     private Table table() {
@@ -245,4 +239,7 @@ final class RollingRestart {
     private static String names(List<StoreStatus> stores) {
         return OutageVerdict.storeNames(ids(stores));
     }
+
+@Doc("The stores of a completed restart or, with --dry-run, of the " + "planned one.")
+record Output(List<Result> stores) {}
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.store;
 
+import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class StoreMaintenanceCommand {
                         "Lists the stores in maintenance.",
                         StoreMaintenanceCommand::list)
                 .collected()
-                .schema("store maintenance")
+                .schema(Output.class)
                 .about("A store in maintenance leads no region, and may be stopped at any moment.")
                 .example("pdctl store maintenance")
                 .with(beginNode())
@@ -58,7 +59,7 @@ final class StoreMaintenanceCommand {
                                 "Prepares stores for a stop.",
                                 StoreMaintenanceCommand::begin)
                         .needsCluster()
-                        .schema("success");
+                        .schema(Success.class);
         MaintenanceSteps.addFlags(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .option(
@@ -84,7 +85,7 @@ final class StoreMaintenanceCommand {
                 CommandNode.command(
                                 "end", "Returns stores to service.", StoreMaintenanceCommand::end)
                         .needsCluster()
-                        .schema("success");
+                        .schema(Success.class);
         StoreSelection.addUnknownTiflashFlag(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")
@@ -98,7 +99,9 @@ final class StoreMaintenanceCommand {
                 .example(END);
     }
 
-    private static void list(Invocation call) {
+    private record Output(@Doc("the stores in maintenance")  List<Row> stores) {}
+
+private static void list(Invocation call) {
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
         List<Row> rows =
                 StoreMaintenance.of(call.client()).list().values().stream()
@@ -106,19 +109,15 @@ final class StoreMaintenanceCommand {
                         .toList();
         call.show(
                 new TabularResponse(
-                        Json.pretty(Map.of("stores", rows)),
+                        Json.pretty(new Output(rows)),
                         tree -> table(rows, call.client().now())));
     }
 
     /** A store in maintenance. Its record may have been removed meanwhile. */
     private record Row(
             @Unsigned long storeId,
-            String address,
-            String state,
-            long leaderCount,
-            boolean restarted,
-            String since,
-            String expires,
+            String address,@Doc("PD's state_name; empty if the store's record was removed") String state,
+            long leaderCount,@Doc("whether the start time has changed since the begin") boolean restarted,@Doc(format = "date-time") String since,@Doc(value = "null on pd-server", type = "string, null", format = "date-time") String expires,
             String who) {
         static Row of(Entry entry, StoreStatus store) {
             boolean known = store != null;

@@ -40,7 +40,7 @@ final class StoreRestartCommand {
                                 "Restarts stores without losing a quorum.",
                                 StoreRestartCommand::run)
                         .needsCluster()
-                        .schema("store restart");
+                        .schema(RollingRestart.Output.class);
         StoreSelection.addTo(node)
                 .option(EXEC, "COMMAND", "the shell command that restarts one store")
                 .option(
