@@ -19,6 +19,10 @@ public final class AdminApi {
     public static final Route<Object> DELETE_INVALID_RECORD =
             Route.of("DELETE", V1 + "admin/invalid-record");
     public static final Route<Object> THREADS = Route.of("GET", V1 + "debug/threads");
+
+    /** Only pd-server serves this route. */
+    public static final Route<Object> GOROUTINES = Route.of("GET", V1 + "debug/pprof/goroutine");
+
     public static final Route<Object> OPTIONS = Route.of("GET", V1 + "debug/options");
     public static final Route<Object> OPENAPI = Route.of("GET", V1 + "openapi.json");
     public static final Route<Object> SWAGGER = Route.of("GET", "/swagger/doc.json");

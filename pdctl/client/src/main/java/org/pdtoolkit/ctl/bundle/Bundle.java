@@ -6,6 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.pdtoolkit.api.DryRunApi;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -33,6 +36,7 @@ public final class Bundle implements Transport {
 
     private final Archive archive;
     private final Manifest manifest;
+    private final List<Endpoint> endpoints;
     private final Recordings recordings;
     private final ListReplies lists;
     private final RegionReplies regions;
@@ -40,6 +44,7 @@ public final class Bundle implements Transport {
     private Bundle(Archive archive, Manifest manifest) {
         this.archive = archive;
         this.manifest = manifest;
+        endpoints = Endpoint.parseList(String.join(",", manifest.endpoints()));
         recordings = new Recordings(archive, manifest);
         lists = new ListReplies(recordings);
         regions =
@@ -63,10 +68,9 @@ public final class Bundle implements Transport {
         }
         long version;
         try {
-            Object json = Json.parse(text);
-            version = Long.parseLong(Json.text(json, "version"));
+            version = Json.read(Manifest.Head.class, text).version();
             if (version <= Manifest.VERSION) {
-                return new Bundle(archive, Manifest.parse(json));
+                return new Bundle(archive, Json.read(Manifest.class, text));
             }
         } catch (RuntimeException e) {
             throw new CtlException(
@@ -88,7 +92,7 @@ public final class Bundle implements Transport {
 
     /** Returns the addresses at which the bundle was collected. */
     public List<Endpoint> endpoints() {
-        return manifest.endpoints();
+        return endpoints;
     }
 
     /** Returns one line with the time of the bundle and what it lacks. */
@@ -122,8 +126,17 @@ public final class Bundle implements Transport {
     @Override
     public Response http(Endpoint member, Request request, BodyReader reader, long nanosMax)
             throws IOException {
+        try {
+            return respond(member, request, reader);
+        } catch (InvalidJsonException e) {
+            throw archive.damaged(e.getMessage());
+        }
+    }
+
+    private Response respond(Endpoint member, Request request, BodyReader reader)
+            throws IOException {
         Query query = Query.of(request.path());
-        if (!request.isRead() || query.route().equals("dry-run")) {
+        if (!request.isRead() || query.is(DryRunApi.DRY_RUN)) {
             throw readOnly(request);
         }
         Recording recording = find(member, request, null);
@@ -219,7 +232,7 @@ public final class Bundle implements Transport {
     public Probe probe(Endpoint member, long nanosMax) throws IOException {
         Recording recording = find(member, null, null);
         if (recording == null || recording.probe() == null) {
-            TransportFailure failure = recording == null ? null : recording.failure();
+            TransportFailure failure = recording == null ? null : recording.transportFailure();
             throw (failure != null
                             ? failure
                             : new TransportFailure(
@@ -236,7 +249,9 @@ public final class Bundle implements Transport {
         Recording recording = recordings.find(key);
         TransportFailure silence = recordings.silence(member);
         if (silence != null
-                && (key.member().isEmpty() || recording == null || recording.failure() == null)) {
+                && (key.member().isEmpty()
+                        || recording == null
+                        || recording.transportFailure() == null)) {
             throw silence.toException();
         }
         return recording;
@@ -246,14 +261,14 @@ public final class Bundle implements Transport {
         if (recording == null) {
             throw absent(request);
         }
-        if (recording.failure() != null) {
-            throw recording.failure().toException();
+        if (recording.transportFailure() != null) {
+            throw recording.transportFailure().toException();
         }
         return recording;
     }
 
     private CtlException absent(Request request) {
-        String route = Query.of(request.path()).route();
+        String route = Query.of(request.path()).path().replaceFirst("^" + Route.V1, "");
         return new CtlException(
                         ExitCode.FAILED,
                         "cannot " + request.what() + ": " + route + " is not in the bundle",
@@ -262,12 +277,12 @@ public final class Bundle implements Transport {
     }
 
     private String missingHint() {
-        List<Manifest.Missing> missing = manifest.missing();
+        List<MissingPart> missing = manifest.missing();
         if (missing.isEmpty()) {
             return "run the command on the cluster, without --bundle";
         }
         // The cluster's data is collected after the members', so it ends the list.
-        Manifest.Missing last = missing.getLast();
+        MissingPart last = missing.getLast();
         return "the bundle lacks "
                 + last.what()
                 + " ("

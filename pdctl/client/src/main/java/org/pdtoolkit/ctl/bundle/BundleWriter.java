@@ -20,8 +20,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.GrpcReply;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Request;
@@ -53,7 +56,7 @@ public final class BundleWriter {
     private final FileNames names = new FileNames();
     private final Map<String, String> directoriesByUrl = new HashMap<>();
     private final List<Manifest.Member> members = new ArrayList<>();
-    private final List<Manifest.Missing> missing = new ArrayList<>();
+    private final List<MissingPart> missing = new ArrayList<>();
     private final List<Recording> recordings = new ArrayList<>();
     private final List<String> regionFiles = new ArrayList<>();
     private final ByteArrayOutputStream regionLines = new ByteArrayOutputStream();
@@ -98,8 +101,7 @@ public final class BundleWriter {
             write(file, buffered);
         }
         String status = Integer.toString(head.status());
-        recordings.add(
-                new Recording(key, head.from().base(), status, "", head.error(), file, null, null));
+        recordings.add(Recording.of(key, head.from(), status, "", head.error(), file));
     }
 
     /** Adds the outcome of a unary gRPC call. */
@@ -112,20 +114,18 @@ public final class BundleWriter {
             write(file, new ByteArrayInputStream(reply.message().bytes()));
         }
         recordings.add(
-                new Recording(
+                Recording.of(
                         key,
-                        member.base(),
+                        member,
                         reply.status().name(),
                         reply.statusMessage(),
                         reply.error(),
-                        file,
-                        null,
-                        null));
+                        file));
     }
 
     /** Adds a member's clock offset and certificate expiry. */
     public void probe(Endpoint member, Probe probe) {
-        recordings.add(Recording.of(RequestKey.of(member, null, null), member.base(), probe, null));
+        recordings.add(Recording.of(RequestKey.of(member, null, null), probe));
     }
 
     /**
@@ -136,17 +136,16 @@ public final class BundleWriter {
      */
     public void failure(Endpoint member, Request request, ProtoMessage message, IOException cause) {
         RequestKey key = RequestKey.of(member, request, message);
-        recordings.add(Recording.of(key, member.base(), null, TransportFailure.of(cause)));
+        recordings.add(Recording.of(key, member, TransportFailure.of(cause)));
     }
 
-    /** Adds the next page of {@code GET /pd/api/v1/regions/key}, in key order. */
+    /** Adds the next page of {@link RegionApi#SCAN}, in key order. */
     public void regions(InputStream page) throws IOException {
         try (JsonParser parser = JSON.createParser(page);
                 JsonGenerator line = JSON.createGenerator(regionLines)) {
             while (parser.nextToken() != null) {
-                if (parser.currentToken() == JsonToken.FIELD_NAME
-                        && parser.currentName().equals("regions")
-                        && parser.nextToken() == JsonToken.START_ARRAY) {
+                // The regions are the only list of a page.
+                if (parser.currentToken() == JsonToken.START_ARRAY) {
                     while (parser.nextToken() == JsonToken.START_OBJECT) {
                         line.copyCurrentStructure(parser);
                         line.writeRaw('\n');
@@ -196,7 +195,7 @@ public final class BundleWriter {
 
     /** Lists a part that could not be collected. */
     public void missing(String what, String why) {
-        missing.add(new Manifest.Missing(what, why));
+        missing.add(new MissingPart(what, why));
     }
 
     /** Writes the manifest, ends the archive and flushes the stream. */
@@ -204,23 +203,29 @@ public final class BundleWriter {
         writeRegionFile();
         Manifest manifest =
                 new Manifest(
+                        Manifest.FORMAT,
+                        Manifest.VERSION,
                         time,
                         redacted,
-                        endpoints,
+                        endpoints.stream().map(Endpoint::toString).toList(),
                         members,
                         missing,
                         regionsComplete ? regionFiles : null,
-                        recordings,
-                        tablesFile);
+                        tablesFile,
+                        recordings);
         write(
                 Manifest.FILE,
-                new ByteArrayInputStream(manifest.toJson().getBytes(StandardCharsets.UTF_8)));
+                new ByteArrayInputStream(Json.pretty(manifest).getBytes(StandardCharsets.UTF_8)));
         zip.finish();
         out.flush();
     }
 
     private String fileOf(RequestKey key, Endpoint from, String extension) {
-        String name = key.path().replaceFirst("^/(pd/api/v\\d/|etcdserverpb\\.|pdpb\\.)", "");
+        String name =
+                key.path()
+                        .replaceFirst(
+                                "^(" + Route.V1 + "|" + Route.V2 + "|/etcdserverpb\\.|/pdpb\\.)",
+                                "");
         return names.unique(key.member().isEmpty() ? CLUSTER : directoryOf(from), name, extension);
     }
 

@@ -1,11 +1,9 @@
 package org.pdtoolkit.ctl.bundle;
 
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.Added;
+import org.pdtoolkit.api.Nullable;
 
 /**
  * The table of contents of a bundle, which is a zip archive:
@@ -27,78 +25,27 @@ import org.pdtoolkit.ctl.client.Json;
  * @param regionFiles the files of the region list; {@code null} if it is missing or incomplete
  */
 record Manifest(
+        String format,
+        int version,
         Instant time,
         boolean redacted,
-        List<Endpoint> endpoints,
+        List<String> endpoints,
         List<Member> members,
-        List<Missing> missing,
-        List<String> regionFiles,
-        List<Recording> recordings,
-        String tablesFile) {
+        List<MissingPart> missing,
+        @Nullable List<String> regionFiles,
+        @Added String tablesFile,
+        List<Recording> requests) {
     static final String FILE = "manifest.json";
     static final String FORMAT = "pdctl-debug-bundle";
     static final int VERSION = 1;
 
+    Manifest {
+        regionFiles = regionFiles == null ? null : regionFiles.stream().distinct().toList();
+    }
+
+    /** The field that every version of the format has. */
+    record Head(long version) {}
+
     /** A member's real name, and the directory of its files. */
     record Member(String name, List<String> urls, String directory) {}
-
-    /** A part that could not be collected. */
-    record Missing(String what, String why) {}
-
-    String toJson() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("format", FORMAT);
-        json.put("version", VERSION);
-        json.put("time", time);
-        json.put("redacted", redacted);
-        json.put("endpoints", endpoints);
-        json.put("members", members.stream().map(Manifest::toJson).toList());
-        json.put("missing", missing.stream().map(Manifest::toJson).toList());
-        json.put("region_files", regionFiles);
-        json.put("tables_file", tablesFile);
-        json.put("requests", recordings.stream().map(Recording::toJson).toList());
-        return Json.pretty(json);
-    }
-
-    private static Map<String, Object> toJson(Member member) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", member.name());
-        json.put("urls", member.urls());
-        json.put("directory", member.directory());
-        return json;
-    }
-
-    private static Map<String, Object> toJson(Missing part) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("what", part.what());
-        json.put("why", part.why());
-        return json;
-    }
-
-    /** Throws a {@link RuntimeException} if a field is invalid. */
-    static Manifest parse(Object json) {
-        return new Manifest(
-                Instant.parse(Json.text(json, "time")),
-                Boolean.TRUE.equals(Json.field(json, "redacted")),
-                Endpoint.parseList(String.join(",", strings(json, "endpoints"))),
-                Json.list(json, "members").stream()
-                        .map(m ->
-                                new Member(
-                                        Json.text(m, "name"),
-                                        strings(m, "urls"),
-                                        Json.text(m, "directory")))
-                        .toList(),
-                Json.list(json, "missing").stream()
-                        .map(part -> new Missing(Json.text(part, "what"), Json.text(part, "why")))
-                        .toList(),
-                Json.field(json, "region_files") == null
-                        ? null
-                        : strings(json, "region_files").stream().distinct().toList(),
-                Json.list(json, "requests").stream().map(Recording::parse).toList(),
-                Json.text(json, "tables_file"));
-    }
-
-    private static List<String> strings(Object json, String name) {
-        return Json.list(json, name).stream().map(String::valueOf).toList();
-    }
 }

@@ -1,26 +1,29 @@
 package org.pdtoolkit.ctl.bundle;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
+import org.pdtoolkit.api.Route;
 
 /**
  * A request path, split at the question mark.
  *
- * @param route the path, without {@link org.pdtoolkit.ctl.client.PdClient#API} if it starts with
- *     that
+ * @param path the part before it
  * @param parameters the percent-encoded {@code name=value} pairs
  */
-record Query(String route, List<String> parameters) {
+record Query(String path, List<String> parameters) {
     static Query of(String path) {
         String[] parts = path.split("\\?", 2);
         return new Query(
-                parts[0].startsWith(API) ? parts[0].substring(API.length()) : parts[0],
-                parts.length == 1 ? List.of() : List.of(parts[1].split("&", -1)));
+                parts[0], parts.length == 1 ? List.of() : List.of(parts[1].split("&", -1)));
+    }
+
+    /** Returns whether the path is that of one of the routes. */
+    boolean is(Route<?>... routes) {
+        return Stream.of(routes).anyMatch(route -> route.matches(path));
     }
 
     /** Returns the percent-encoded values of a parameter. */
@@ -43,9 +46,9 @@ record Query(String route, List<String> parameters) {
         return first(name).isEmpty() ? absent : Long.parseLong(first(name));
     }
 
-    /** Returns the last segment of the route, still percent-encoded. */
+    /** Returns the last segment of the path, still percent-encoded. */
     String lastSegment() {
-        return route.substring(route.lastIndexOf('/') + 1);
+        return path.substring(path.lastIndexOf('/') + 1);
     }
 
     static String text(String encoded) {

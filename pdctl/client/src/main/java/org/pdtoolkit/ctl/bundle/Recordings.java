@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.TransportFailure;
 
 /** Finds the recorded outcomes of requests. Immutable. */
@@ -24,9 +24,9 @@ final class Recordings {
     Recordings(Archive archive, Manifest manifest) {
         this.archive = archive;
         Set<String> responded = new HashSet<>();
-        for (Recording recording : manifest.recordings()) {
-            if (recording.failure() != null) {
-                silent.putIfAbsent(recording.from(), recording.failure());
+        for (Recording recording : manifest.requests()) {
+            if (recording.transportFailure() != null) {
+                silent.putIfAbsent(recording.from(), recording.transportFailure());
             } else {
                 responded.add(recording.from());
             }
@@ -36,7 +36,9 @@ final class Recordings {
                         recording.key(),
                         recording,
                         (old, later) ->
-                                old.failure() == null && later.failure() != null ? old : later);
+                                old.transportFailure() == null && later.transportFailure() != null
+                                        ? old
+                                        : later);
             }
         }
         silent.keySet().removeAll(responded);
@@ -62,15 +64,13 @@ final class Recordings {
     }
 
     /** Returns the outcome of a GET for the whole cluster, or {@code null}. */
-    Recording find(String path) {
-        return find(new RequestKey("", path, ""));
+    Recording find(Route<?> route) {
+        return find(new RequestKey("", route.path(), ""));
     }
 
     /** Returns the outcomes for a route, from all members and with any parameters. */
-    List<Recording> ofRoute(String route) {
-        return byKey.values().stream()
-                .filter(recording -> Query.of(recording.key().path()).route().equals(route))
-                .toList();
+    List<Recording> ofRoute(Route<?> route) {
+        return byKey.values().stream().filter(one -> route.matches(one.key().path())).toList();
     }
 
     byte[] bytes(Recording recording) {
@@ -81,10 +81,6 @@ final class Recordings {
 
     String text(Recording recording) {
         return withoutBom(bytes(recording));
-    }
-
-    Object json(Recording recording) {
-        return Json.parse(text(recording));
     }
 
     /** Decodes UTF-8. An editor may have added a byte order mark. */

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.api.RegionLine;
 
 /**
  * The regions of a bundle, each as one line of compact JSON. Holds one file of about 2 MiB in
@@ -37,7 +36,7 @@ final class RegionFiles {
     Iterable<String> from(String key, Predicate<String> wanted) {
         int file = key.isEmpty() ? 0 : search(files.size(), i -> endsAfter(lastEndKey(i), key));
         List<String> lines = file == files.size() ? List.of() : lines(file);
-        int line = search(lines.size(), i -> endsAfter(key(lines.get(i), "end_key"), key));
+        int line = search(lines.size(), i -> endsAfter(RegionLine.endKey(lines.get(i)), key));
         return () -> new Cursor(file, line, wanted);
     }
 
@@ -67,7 +66,7 @@ final class RegionFiles {
     private synchronized String lastEndKey(int index) {
         if (lastEndKeys[index] == null) {
             List<String> lines = lines(index);
-            lastEndKeys[index] = key(lines.getLast(), "end_key");
+            lastEndKeys[index] = RegionLine.endKey(lines.getLast());
         }
         return lastEndKeys[index];
     }
@@ -80,53 +79,13 @@ final class RegionFiles {
             }
             String text = new String(archive.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8);
             List<String> lines = text.lines().toList();
-            if (lines.isEmpty() || !lines.stream().allMatch(RegionFiles::isRegion)) {
+            if (lines.isEmpty() || !lines.stream().allMatch(RegionLine::isRegion)) {
                 throw archive.damaged(file + " does not hold one region per line");
             }
             cachedLines = lines;
             cachedIndex = index;
         }
         return cachedLines;
-    }
-
-    private static boolean isRegion(String line) {
-        return line.startsWith("{\"id\":") && line.endsWith("}");
-    }
-
-    /**
-     * Returns {@code start_key} or {@code end_key}. A text search is ten times faster than parsing.
-     */
-    static String key(String region, String field) {
-        int at = region.indexOf("\"" + field + "\":\"");
-        int start = at + field.length() + 4;
-        int end = at < 0 ? -1 : region.indexOf('"', start);
-        if (end < 0) {
-            throw invalid(field, null);
-        }
-        return region.substring(start, end);
-    }
-
-    /** Returns the first unsigned number with the given name, or 0 if there is none. */
-    static long number(String region, String field) {
-        int at = region.indexOf("\"" + field + "\":");
-        int start = at + field.length() + 3;
-        int end = start;
-        while (at >= 0 && end < region.length() && Character.isDigit(region.charAt(end))) {
-            end++;
-        }
-        try {
-            return end == start ? 0 : Long.parseUnsignedLong(region, start, end, 10);
-        } catch (NumberFormatException e) {
-            throw invalid(field, e);
-        }
-    }
-
-    private static CtlException invalid(String field, Throwable cause) {
-        return new CtlException(
-                ExitCode.FAILED,
-                "the bundle is damaged: a region has no valid " + field,
-                "collect a new one with 'pdctl debug bundle FILE'",
-                cause);
     }
 
     private final class Cursor implements Iterator<String> {

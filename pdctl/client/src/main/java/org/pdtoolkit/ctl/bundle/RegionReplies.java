@@ -1,5 +1,8 @@
 package org.pdtoolkit.ctl.bundle;
 
+import static org.pdtoolkit.api.RegionLine.endKey;
+import static org.pdtoolkit.api.RegionLine.startKey;
+
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -8,17 +11,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RegionLine;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 
 /** Computes the responses of PD's region endpoints from the region list of a bundle. */
 final class RegionReplies {
@@ -26,24 +30,6 @@ final class RegionReplies {
     private static final int LIMIT_MAX = 10_240;
     private static final long KEYS_BOUND_MIN = 1_000;
     private static final int CHUNK_CHARS = 1 << 16;
-
-    /** The field by which each top list is ordered. A region's JSON has no query counts. */
-    private static final Map<String, String> TOP_LISTS =
-            Map.of(
-                    "regions/writeflow", "written_bytes",
-                    "regions/readflow", "read_bytes",
-                    "regions/confver", "conf_ver",
-                    "regions/version", "version",
-                    "regions/size", "approximate_size",
-                    "regions/keys", "approximate_keys",
-                    "regions/cpu", "cpu_usage");
-
-    /** The placeholder that PD returns for a missing sibling. */
-    private static final String NO_REGION =
-            "{\"id\":0,\"start_key\":\"\",\"end_key\":\"\",\"leader\":{\"role_name\":\"\"},"
-                    + "\"cpu_usage\":0,\"written_bytes\":0,\"read_bytes\":0,\"written_keys\":0,"
-                    + "\"read_keys\":0,\"approximate_size\":0,\"approximate_keys\":0,"
-                    + "\"approximate_kv_size\":0,\"approximate_columnar_kv_size\":0}";
 
     private final RegionFiles regions;
     private final boolean redacted;
@@ -60,27 +46,27 @@ final class RegionReplies {
      *     then in key order, and no list of unlimited length has a count
      */
     Reply reply(Query query, boolean streamed) {
-        String route = query.route();
-        if (TOP_LISTS.containsKey(route)) {
-            return counted(largest(TOP_LISTS.get(route), limit(query)));
-        }
         String last = query.lastSegment();
-        Reply reply =
-                switch (route) {
-                    case "regions" -> list(regions.all(), streamed);
-                    case "regions/key" -> scan(query);
-                    case "regions/check/hist-size" -> histogram("approximate_size", query, 1);
-                    case "regions/check/hist-keys" ->
-                            histogram("approximate_keys", query, KEYS_BOUND_MIN);
-                    default -> null;
-                };
-        return switch (route.substring(0, route.length() - last.length())) {
-            case "region/id/" -> one(byId(last), last);
-            case "region/key/" -> one(byKey(checked(Query.hex(last))), Query.hex(last));
-            case "regions/sibling/" -> siblings(last);
-            case "regions/store/" -> ofStore(last, query.first("type"), streamed);
-            default -> reply;
-        };
+        if (query.is(RegionApi.REGIONS)) {
+            return list(regions.all(), streamed);
+        } else if (query.is(RegionApi.SCAN)) {
+            return scan(query);
+        } else if (query.is(RegionApi.SIZE_HISTOGRAM)) {
+            return histogram(RegionLine::size, query, 1);
+        } else if (query.is(RegionApi.KEYS_HISTOGRAM)) {
+            return histogram(RegionLine::keys, query, KEYS_BOUND_MIN);
+        } else if (query.is(RegionApi.BY_ID)) {
+            return one(byId(last), last);
+        } else if (query.path().equals(RegionApi.BY_KEY.prefix() + last)) {
+            return one(byKey(checked(Query.hex(last))), Query.hex(last));
+        } else if (query.is(RegionApi.SIBLINGS)) {
+            return siblings(last);
+        } else if (query.is(RegionApi.OF_STORE)) {
+            return ofStore(last, query.first("type"), streamed);
+        }
+        return RegionLine.measure(query.is(RegionApi.TOP) ? last : "")
+                .map(measure -> counted(largest(measure, limit(query))))
+                .orElse(null);
     }
 
     private static int limit(Query query) {
@@ -97,21 +83,12 @@ final class RegionReplies {
     }
 
     private String byId(String id) {
-        String start = "{\"id\":" + id + ",";
-        return first(regions.from("", region -> region.startsWith(start)));
+        return first(regions.from("", region -> RegionLine.hasId(region, id)));
     }
 
     private String byKey(String key) {
         String region = first(regions.from(key, any -> true));
         return region != null && startKey(region).compareToIgnoreCase(key) <= 0 ? region : null;
-    }
-
-    private static String startKey(String region) {
-        return RegionFiles.key(region, "start_key");
-    }
-
-    private static String endKey(String region) {
-        return RegionFiles.key(region, "end_key");
     }
 
     /** Rejects a real key in a redacted bundle, where it would select an unrelated region. */
@@ -163,19 +140,15 @@ final class RegionReplies {
         }
         String previous = startKey(region).isEmpty() ? null : endingAt(startKey(region));
         String next = endKey(region).isEmpty() ? null : byKey(endKey(region));
-        return counted(Stream.of(previous, next).map(r -> r == null ? NO_REGION : r).toList());
+        return counted(
+                Stream.of(previous, next).map(r -> r == null ? RegionLine.NONE : r).toList());
     }
 
     /** Lists the regions that a store leads first, and those in which it is a learner last. */
     private Reply ofStore(String store, String type, boolean streamed) {
-        String onStore = "\"store_id\":" + store;
-        Predicate<String> any = r -> r.contains(onStore + "}") || r.contains(onStore + ",");
-        Predicate<String> leads = any.and(r -> peerOn(r, "leader", store) != null);
-        Predicate<String> learns =
-                any.and(r -> r.contains("\"is_learner\""))
-                        .and(r ->
-                                Boolean.TRUE.equals(
-                                        Json.field(peerOn(r, "peers", store), "is_learner")));
+        Predicate<String> any = r -> RegionLine.hasPeerOn(r, store);
+        Predicate<String> leads = r -> RegionLine.hasLeaderOn(r, store);
+        Predicate<String> learns = r -> RegionLine.hasLearnerOn(r, store);
         List<Predicate<String>> parts =
                 switch (type) {
                     case "", "all" ->
@@ -184,8 +157,7 @@ final class RegionReplies {
                                     : List.of(leads, any.and(leads.or(learns).negate()), learns);
                     case "leader" -> List.of(leads);
                     case "learner" -> List.of(learns);
-                    case "pending" ->
-                            List.of(any.and(r -> peerOn(r, "pending_peers", store) != null));
+                    case "pending" -> List.of(r -> RegionLine.hasPendingPeerOn(r, store));
                     default -> null;
                 };
         if (parts == null) {
@@ -201,35 +173,14 @@ final class RegionReplies {
                 streamed);
     }
 
-    /** Returns the peer on a store from a field that holds one peer or a list, or null. */
-    private static Object peerOn(String region, String field, String store) {
-        int at = region.indexOf("\"" + field + "\":");
-        int start = at + field.length() + 3;
-        if (at < 0 || region.startsWith("null", start)) {
-            return null;
-        }
-        int end = region.indexOf(region.startsWith("[", start) ? ']' : '}', start);
-        Object value = Json.parse(region.substring(start, Math.max(start, end + 1)));
-        for (Object peer : value instanceof List<?> list ? list : List.of(value)) {
-            if (Json.text(peer, "store_id").equals(store)) {
-                return peer;
-            }
-        }
-        return null;
-    }
-
-    private List<String> largest(String field, int limit) {
+    private List<String> largest(ToLongFunction<String> measure, int limit) {
         record Ranked(long value, long id, String region) {}
         Comparator<Ranked> rising =
                 Comparator.comparing(Ranked::value, Long::compareUnsigned)
                         .thenComparing(Ranked::id, (a, b) -> Long.compareUnsigned(b, a));
         PriorityQueue<Ranked> best = new PriorityQueue<>(rising);
         for (String region : regions.all()) {
-            best.add(
-                    new Ranked(
-                            RegionFiles.number(region, field),
-                            RegionFiles.number(region, "id"),
-                            region));
+            best.add(new Ranked(measure.applyAsLong(region), RegionLine.id(region), region));
             if (best.size() > limit) {
                 best.remove();
             }
@@ -237,20 +188,16 @@ final class RegionReplies {
         return best.stream().sorted(rising.reversed()).map(Ranked::region).toList();
     }
 
-    private Reply histogram(String field, Query query, long boundMin) {
+    private Reply histogram(ToLongFunction<String> measure, Query query, long boundMin) {
         long bound = Math.max(boundMin, query.number("bound", boundMin));
         Map<Long, Long> counts = new TreeMap<>();
         for (String region : regions.all()) {
-            counts.merge(RegionFiles.number(region, field) / bound, 1L, Long::sum);
+            counts.merge(measure.applyAsLong(region) / bound, 1L, Long::sum);
         }
-        List<Object> columns = new ArrayList<>();
-        counts.forEach((index, count) -> {
-            Map<String, Long> column = new LinkedHashMap<>();
-            column.put("start", index * bound);
-            column.put("end", (index + 1) * bound - 1);
-            column.put("count", count);
-            columns.add(column);
-        });
+        record Column(long start, long end, long count) {}
+        List<Column> columns = new ArrayList<>();
+        counts.forEach(
+                (i, count) -> columns.add(new Column(i * bound, (i + 1) * bound - 1, count)));
         return Reply.json(columns);
     }
 

@@ -1,11 +1,11 @@
 package org.pdtoolkit.ctl.bundle;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Request;
@@ -18,15 +18,16 @@ import org.pdtoolkit.ctl.client.Request;
  * @param message the gRPC request in hex; empty for HTTP, whose request bodies are only filters
  */
 public record RequestKey(String member, String path, String message) {
-    static final String HISTORY = API + "history/";
+
     private static final String PROBE = "probe";
 
     /** The prefixes of the paths that a member handles itself, even without the local header. */
     private static final List<String> LOCAL_PATHS =
             List.of(
-                    HISTORY,
-                    API + "hotspot/regions/history",
-                    API + "members/elections",
+                    HistoryApi.EVENTS.path(),
+                    HistoryApi.HEAT.path(),
+                    HistoryApi.HOT_REGIONS.path(),
+                    RaftApi.ELECTIONS.path(),
                     "/etcdserverpb.Maintenance/",
                     "/etcdserverpb.Cluster/");
 
@@ -59,7 +60,9 @@ public record RequestKey(String member, String path, String message) {
         boolean local = request.isLocal() || LOCAL_PATHS.stream().anyMatch(path::startsWith);
         return new RequestKey(
                 local ? member.base() : "",
-                path.startsWith(HISTORY) ? withoutFilters(path) : path,
+                HistoryApi.EVENTS.matches(path) || HistoryApi.HEAT.matches(path)
+                        ? withoutFilters(path)
+                        : path,
                 message == null ? "" : HexFormat.of().formatHex(message.bytes()));
     }
 

@@ -4,12 +4,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.Added;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.KeyspaceApi;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.timeline.AuditEvents;
 import org.pdtoolkit.units.Secrets;
 
 /**
@@ -42,6 +48,13 @@ final class AuditFilter {
     private static final Pattern PROTO_STRING =
             Pattern.compile("(?<!\\w)(\\w++): \"((?:[^\"\\\\]|\\\\.?)*+)\"?");
 
+    /** The segment before a key, also in a request that matched no route. */
+    private static final String BEFORE_KEY =
+            RegionApi.BY_KEY.prefix().replaceFirst(".*(?=/\\w+/$)", "");
+
+    /** A label, whose value is sanitized like a field with the name of its key. */
+    private record Label(@Added Object key) {}
+
     private final Sanitizer sanitizer;
 
     AuditFilter(Sanitizer sanitizer) {
@@ -52,34 +65,36 @@ final class AuditFilter {
     Object record(Object record) {
         Map<Object, Object> safe = new LinkedHashMap<>();
         if (record instanceof Map<?, ?> fields) {
-            fields.forEach((name, value) -> safe.put(name, field(record, name.toString(), value)));
+            AuditApi.Entry known = AuditEvents.entries(List.of(record)).getFirst();
+            fields.forEach((name, value) -> safe.put(name, field(known, name.toString(), value)));
         }
         return safe;
     }
 
-    private Object field(Object record, String name, Object value) {
+    private Object field(AuditApi.Entry record, String name, Object value) {
         String text = String.valueOf(value);
         if (text.isEmpty()) {
             return value;
         }
-        boolean keyspace = Json.text(record, "target").contains("/keyspaces");
+        boolean keyspace = record.isUnder(KeyspaceApi.KEYSPACES);
         return switch (name) {
             case "summary" -> sanitizer.redacts() ? "" : sanitizer.text(text);
             case "target" -> target(text);
-            case "body" -> Json.text(record, "method").equals("gRPC") ? proto(text) : json(text);
+            case "body" -> record.method().equals("gRPC") ? proto(text) : json(text);
             case "result" -> {
                 Matcher outcome = OUTCOME.matcher(text);
                 yield outcome.lookingAt() ? outcome.group() : Secrets.HIDDEN;
             }
-            case "changes" ->
-                    Json.list(record, name).stream().map(one -> change(one, keyspace)).toList();
+            case "changes" -> record.changes().stream().map(one -> change(one, keyspace)).toList();
             default -> tree(List.of(name), value, sanitizer::value);
         };
     }
 
     private String target(String target) {
         int query = target.indexOf('?') < 0 ? target.length() : target.indexOf('?');
-        String path = target.substring(0, query).replaceFirst("(?s)/key/.+", "/key/***");
+        String path =
+                target.substring(0, query)
+                        .replaceFirst("(?s)" + BEFORE_KEY + ".+", BEFORE_KEY + "***");
         return sanitizer.text(path)
                 + PARAMETER
                         .matcher(target.substring(query))
@@ -120,15 +135,13 @@ final class AuditFilter {
         return known ? sanitizer.keyspaceValue(path, value) : Secrets.HIDDEN;
     }
 
-    private Object change(Object change, boolean keyspace) {
-        String field = Json.text(change, "field");
-        List<String> path = List.of(field.split("\\.", -1));
+    private AuditApi.Change change(AuditApi.Change change, boolean keyspace) {
+        List<String> path = List.of(change.field().split("\\.", -1));
         JsonStrings.Policy policy = keyspace ? sanitizer::keyspaceValue : sanitizer::value;
-        Map<String, Object> safe = new LinkedHashMap<>();
-        safe.put("field", sanitizer.text(field));
-        safe.put("before", tree(path, Json.field(change, "before"), policy));
-        safe.put("after", tree(path, Json.field(change, "after"), policy));
-        return safe;
+        return new AuditApi.Change(
+                sanitizer.text(change.field()),
+                tree(path, change.before(), policy),
+                tree(path, change.after(), policy));
     }
 
     private Object tree(List<String> path, Object value, JsonStrings.Policy policy) {
@@ -137,7 +150,7 @@ final class AuditFilter {
             fields.forEach((name, child) -> {
                 List<String> longer = new ArrayList<>(path);
                 if (name.equals("value")) {
-                    longer.add(Json.text(fields, "key"));
+                    longer.add(Objects.toString(Json.convert(Label.class, fields).key(), ""));
                 }
                 longer.add(name.toString());
                 safe.put(name, tree(longer, child, policy));

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import org.pdtoolkit.ctl.bundle.BundleWriter;
+import org.pdtoolkit.ctl.bundle.MissingPart;
 import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.ErrorDetails;
@@ -88,9 +89,9 @@ final class BundleOutput {
     }
 
     /** Returns the parts that could not be collected, as the archive lists them. */
-    List<Contents.Missing> missing() {
+    List<MissingPart> missing() {
         return contents.missing().stream()
-                .map(part -> new Contents.Missing(text(part.what()), text(part.why())))
+                .map(part -> new MissingPart(text(part.what()), text(part.why())))
                 .toList();
     }
 

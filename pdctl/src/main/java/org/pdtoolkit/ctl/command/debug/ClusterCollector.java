@@ -1,12 +1,8 @@
 package org.pdtoolkit.ctl.command.debug;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.ResourceApi;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.RuleApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode.BundleUse;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -31,7 +33,6 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -68,16 +69,16 @@ final class ClusterCollector {
                     "undersized-region");
 
     /** Routes that a cluster may lack in normal operation, such as rules while they are off. */
-    private static final List<String> OPTIONAL_ROUTES =
+    private static final List<Route<?>> OPTIONAL_ROUTES =
             List.of(
-                    API + "config/rules",
-                    API + "config/rule_groups",
-                    API + "config/placement-rule",
-                    API + "config/region-label/rules",
-                    API + "operators/records",
-                    API + "regions/repairs?examine=none",
-                    API + "replication_mode/status",
-                    "/resource-manager/api/v1/config/groups");
+                    RuleApi.RULES,
+                    RuleApi.GROUPS,
+                    RuleApi.BUNDLES,
+                    RuleApi.LABEL_RULES,
+                    SchedulingApi.FINISHED_OPERATORS,
+                    RegionApi.REPAIRS.query("examine=none"),
+                    ClusterApi.REPLICATION_STATUS,
+                    ResourceApi.GROUPS);
 
     private static final List<String> DIAGNOSABLE_SCHEDULERS =
             List.of("balance-leader-scheduler", "balance-region-scheduler");
@@ -232,19 +233,13 @@ final class ClusterCollector {
             progress.update("region check " + check);
             attempt(
                     "region check " + check,
-                    () ->
-                            client.read(
-                                    "get the regions", API + "regions/check/" + check, body -> {}));
+                    () -> client.read("get the regions", RegionApi.CHECK.at(check), body -> {}));
         }
         attempt(
                 "scheduler settings",
                 () -> {
-                    for (Object name :
-                            Json.items(client.json("get the schedulers", API + "schedulers"))) {
-                        String segment =
-                                URLEncoder.encode(name.toString(), StandardCharsets.UTF_8)
-                                        .replace("+", "%20");
-                        optional(API + "scheduler-config/" + segment + "/list");
+                    for (String name : client.get("get the schedulers", SchedulingApi.SCHEDULERS)) {
+                        optional(SchedulingApi.CONFIG.at(name));
                     }
                 });
         attempt(
@@ -253,7 +248,7 @@ final class ClusterCollector {
                     for (StoreStatus store : StoreStatus.readAll(client).values()) {
                         String id = store.idText();
                         progress.update("store " + id);
-                        optional(API + "explain/store/" + id);
+                        optional(SchedulingApi.EXPLAIN_STORE.at(id));
                     }
                 });
     }
@@ -265,12 +260,12 @@ final class ClusterCollector {
         }
     }
 
-    private void optional(String path) {
+    private void optional(Route<?> route) {
         attempt(
-                path,
+                route.path(),
                 () -> {
                     try {
-                        new PdClient(leader).read("read it", path, body -> {});
+                        new PdClient(leader).read("read it", route, body -> {});
                     } catch (CtlException e) {
                         if (e.exit() != ExitCode.REFUSED && !e.is(Reason.MISSING_ROUTE)) {
                             throw e;
@@ -344,7 +339,9 @@ final class ClusterCollector {
             RegionPage page = new RegionPage();
             String key = from.replaceAll("..", "%$0");
             client.read(
-                    "read them", API + "regions/key?key=" + key + "&limit=" + PAGE_REGIONS, page);
+                    "read them",
+                    RegionApi.SCAN.query("key=" + key + "&limit=" + PAGE_REGIONS),
+                    page);
             pages.add(page.data);
             count += page.regions;
             progress.update(String.format(Locale.ROOT, "%,d regions", count));

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.bundle.MissingPart;
 import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.Endpoint;
 
@@ -27,12 +28,9 @@ final class Contents {
      */
     record File(Endpoint member, String name, Format format, Spool.Data data) {}
 
-    /** A part that could not be collected. */
-    record Missing(String what, String why) {}
-
     private final Spool spool;
     private final List<File> files = new ArrayList<>();
-    private final Set<Missing> missing = new LinkedHashSet<>();
+    private final Set<MissingPart> missing = new LinkedHashSet<>();
     private List<Spool.Data> regionPages = List.of();
     private Spool.Data tables;
 
@@ -53,10 +51,10 @@ final class Contents {
     }
 
     synchronized void missing(String what, String why) {
-        missing.add(new Missing(what, why));
+        missing.add(new MissingPart(what, why));
     }
 
-    synchronized List<Missing> missing() {
+    synchronized List<MissingPart> missing() {
         return List.copyOf(missing);
     }
 

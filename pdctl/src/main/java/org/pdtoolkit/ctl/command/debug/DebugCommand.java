@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.bundle.BundleWriter;
+import org.pdtoolkit.ctl.bundle.MissingPart;
 import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -24,6 +24,7 @@ import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.text.Sizes;
@@ -89,7 +90,7 @@ public final class DebugCommand {
         GrpcDryRun.stopBefore(call, SAVE + " to " + target, MemberCollector.SEARCH_LOG, null);
         try (Spool spool = new Spool(target.getParent());
                 AtomicFile file = new AtomicFile(target)) {
-            List<Contents.Missing> missing = save(call, commands, spool, file);
+            List<MissingPart> missing = save(call, commands, spool, file);
             long bytes = Files.size(file.sync());
             requireAbsent(call, target);
             file.commit();
@@ -112,7 +113,7 @@ public final class DebugCommand {
         }
     }
 
-    private static List<Contents.Missing> save(
+    private static List<MissingPart> save(
             Invocation call, CollectedCommands commands, Spool spool, AtomicFile file)
             throws IOException {
         Progress progress = new Progress(call.session().console());
@@ -147,15 +148,14 @@ public final class DebugCommand {
     }
 
     private static Summary summary(
-            Path target, long bytes, boolean redacted, List<Contents.Missing> missing) {
+            Path target, long bytes, boolean redacted, List<MissingPart> missing) {
         StringBuilder text = new StringBuilder("Saved " + SafeText.oneLine(target.toString()));
         text.append(": ").append(Sizes.text(bytes));
         text.append(redacted ? ", without region keys\n" : ", with region keys\n");
         Map<String, List<String>> byReason = new LinkedHashMap<>();
-        List<Map<String, String>> parts = new ArrayList<>();
-        for (Contents.Missing part : missing) {
+
+        for (MissingPart part : missing) {
             byReason.computeIfAbsent(part.why(), why -> new ArrayList<>()).add(part.what());
-            parts.add(new TreeMap<>(Map.of("what", part.what(), "why", part.why())));
         }
         byReason.forEach((why, what) -> {
             text.append("\nMissing: ").append(SafeText.oneLine(why)).append('\n');
@@ -165,7 +165,7 @@ public final class DebugCommand {
         details.put("file", target.toString());
         details.put("bytes", bytes);
         details.put("redacted", redacted);
-        details.put("missing", parts);
+        details.put("missing", Json.tree(missing));
         return new Summary(text.toString(), details);
     }
 }

@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.command.debug;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
-import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,9 +10,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.CertificateApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.EtcdApi;
+import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
@@ -28,8 +32,6 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.MemberCertificates;
-import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
@@ -109,59 +111,51 @@ final class MemberCollector {
     }
 
     private void threads() {
-        String route = pdServer ? "debug/pprof/goroutine?debug=2" : "debug/threads";
+        Route<?> route = pdServer ? AdminApi.GOROUTINES.query("debug=2") : AdminApi.THREADS;
         file("threads.txt", Contents.Format.STACKS, route);
     }
 
     private void options() {
         // pd-server's configuration has all its options.
         if (!pdServer) {
-            file("options.json", Contents.Format.JSON, "debug/options");
+            file("options.json", Contents.Format.JSON, AdminApi.OPTIONS);
         }
     }
 
-    private void file(String file, Contents.Format format, String route) {
+    private void file(String file, Contents.Format format, Route<?> route) {
         Spool.Data[] data = new Spool.Data[1];
         new PdClient(direct)
-                .read(
-                        get(API + route),
-                        body -> data[0] = contents.spool().store(body, FILE_BYTES_MAX));
+                .read(get(route), body -> data[0] = contents.spool().store(body, FILE_BYTES_MAX));
         contents.add(new Contents.File(endpoint, file, format, data[0]));
         if (data[0].size() == FILE_BYTES_MAX) {
             contents.missing(name + ": the end of " + file, "a file is cut after 64 MiB");
         }
     }
 
-    private static Request get(String path) {
-        return new Request("read it", "GET", path, null).local();
+    private static Request get(Route<?> route) {
+        return new Request("read it", route).local();
     }
 
     private void responses() {
-        record("metrics", get("/metrics"));
-        for (String route : List.of("config", "status", "version")) {
-            record(route, get(API + route));
-        }
-        record("elections", get(API + "members/elections"));
+        record("metrics", get(EtcdApi.METRICS));
+        record("config", get(ConfigApi.ALL));
+        record("status", get(MemberApi.STATUS));
+        record("version", get(MemberApi.VERSION));
+        record("elections", get(RaftApi.ELECTIONS));
         if (!pdServer) {
-            record("internal errors", get(API + "admin/failures"));
-            record("Raft state", get(MemberRaft.PATH));
-            record("peer connections", get(API + "admin/peers"));
-            record("certificates", get(MemberCertificates.PATH));
+            record("internal errors", get(AdminApi.FAILURES));
+            record("Raft state", get(RaftApi.STATE));
+            record("peer connections", get(RaftApi.PEERS));
+            record("certificates", get(CertificateApi.CERTIFICATES));
         }
-        record("audit log", get(API + "audit?serializable=true&limit=" + Integer.MAX_VALUE));
-        attempt("events", this::events);
-        record("heat map", get(API + "history/heat"));
-        long now = System.currentTimeMillis();
-        Map<String, Object> filter = new TreeMap<>();
-        filter.put("start_time", now - HOT_HISTORY.toMillis());
-        filter.put("end_time", Long.MAX_VALUE);
-        filter.put("is_leaders", List.of(true, false));
-        filter.put("is_learners", List.of(true, false));
-        filter.put("with_coverage", true);
-        String path = API + "hotspot/regions/history";
         record(
-                "hot region history",
-                new Request("read it", "GET", path, Json.compact(filter)).local());
+                "audit log",
+                get(AuditApi.RECORDS.query("serializable=true&limit=" + Integer.MAX_VALUE)));
+        attempt("events", this::events);
+        record("heat map", get(HistoryApi.HEAT));
+        long since = System.currentTimeMillis() - HOT_HISTORY.toMillis();
+        String query = Json.compact(HistoryApi.HotQuery.all(since, Long.MAX_VALUE, true));
+        record("hot region history", new Request("read it", HistoryApi.HOT_REGIONS, query).local());
     }
 
     private void record(String part, Request request) {
@@ -169,27 +163,16 @@ final class MemberCollector {
     }
 
     private void events() {
-        String first = API + "history/events?order=desc&limit=10000&replicated=true";
-        String path = first;
+        Route<HistoryApi.EventPage> first =
+                HistoryApi.EVENTS.query("order=desc&limit=10000&replicated=true");
+        String after = "";
         for (int page = 1; page <= EVENT_PAGES_MAX; page++) {
             progress.update(name + ": events, page " + page);
-            String[] next = {""};
-            recorded.read(
-                    get(path),
-                    body ->
-                            JsonStrings.copy(
-                                    body,
-                                    OutputStream.nullOutputStream(),
-                                    (names, value) -> {
-                                        if (names.size() == 1 && names.get(0).equals("next")) {
-                                            next[0] = value;
-                                        }
-                                        return value;
-                                    }));
-            if (next[0].isEmpty()) {
+            String next = recorded.getLocal("read it", first.query(after)).next();
+            if (next.isEmpty()) {
                 return;
             }
-            path = first + "&after=" + URLEncoder.encode(next[0], StandardCharsets.UTF_8);
+            after = "after=" + URLEncoder.encode(next, StandardCharsets.UTF_8);
         }
         contents.missing(name + ": older events", "a bundle holds 1,000,000 events per member");
     }

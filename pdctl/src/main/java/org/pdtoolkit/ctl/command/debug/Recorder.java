@@ -12,6 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.pdtoolkit.api.EtcdApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.bundle.RequestKey;
 import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.BodyReader;
@@ -91,12 +95,12 @@ final class Recorder implements Transport {
 
     private Stored get(Endpoint member, Request request, long nanosMax) throws IOException {
         Spool spool = contents.spool();
-        boolean check = request.path().contains("/regions/check/");
+        boolean check = request.is(RegionApi.CHECK);
         long bytesMax = check ? CHECK_BYTES_MAX : BODY_BYTES_MAX;
         Spool.Data[] body = new Spool.Data[1];
         Response head =
                 network.http(member, request, in -> body[0] = spool.store(in, bytesMax), nanosMax);
-        if (request.path().equals("/metrics") && !frozen) {
+        if (request.is(EtcdApi.METRICS) && !frozen) {
             metricsTime = Instant.now();
         }
         if (body[0] == null) {
@@ -199,7 +203,10 @@ final class Recorder implements Transport {
     /** A forwarded request, or one that needs a quorum, says nothing about this member. */
     private void countTimeout(
             Endpoint member, RequestKey key, boolean probe, TransportFailure failure) {
-        boolean own = !key.member().isEmpty() && !key.path().contains("/health");
+        boolean own =
+                !key.member().isEmpty()
+                        && Stream.of(MemberApi.HEALTH, EtcdApi.HEALTH)
+                                .noneMatch(one -> one.matches(key.path()));
         if (failure.kind() == TransportFailure.Kind.TIMEOUT
                 && (probe || own && timeouts.merge(member, 1, Integer::sum) >= TIMEOUTS_MAX)) {
             abandoned.put(member, failure);

@@ -16,6 +16,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.AuditApi;
+import org.pdtoolkit.api.EtcdApi;
+import org.pdtoolkit.api.KeyspaceApi;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -184,14 +188,14 @@ final class Sanitizer {
         int first = in.read();
         in.reset();
         if (first < 0 || "{[\"".indexOf(first) < 0) {
-            lines(in, out, path.equals("/metrics") ? this::metric : this::text);
-        } else if (first == '[' && path.startsWith("/pd/api/v1/audit")) {
+            lines(in, out, EtcdApi.METRICS.matches(path) ? this::metric : this::text);
+        } else if (first == '[' && AuditApi.RECORDS.matches(path)) {
             Object records = Json.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             List<?> safe = ((List<?>) records).stream().map(new AuditFilter(this)::record).toList();
             out.write(Json.pretty(safe).getBytes(StandardCharsets.UTF_8));
-        } else if (path.startsWith("/pd/api/v2/keyspaces")) {
+        } else if (path.startsWith(KeyspaceApi.KEYSPACES.path())) {
             JsonStrings.copy(in, out, this::keyspaceValue);
-        } else if (first == '[' && path.endsWith("/range-holes")) {
+        } else if (first == '[' && RegionApi.HOLES.matches(path)) {
             JsonStrings.copy(in, out, (names, value) -> key(value));
         } else {
             JsonStrings.copy(in, out, this::value);
