@@ -8,5 +8,9 @@ public final class EtcdApi {
     public static final Route<Object> LIVEZ = Route.of(Route.ANY, "/livez");
     public static final Route<Object> READYZ = Route.of(Route.ANY, "/readyz");
 
+    /** A read that a member can serve only with a leader and a quorum. */
+    public static final Route<Object> LINEARIZABLE_READ =
+            Route.of("GET", "/health?exclude=NOSPACE");
+
     private EtcdApi() {}
 }

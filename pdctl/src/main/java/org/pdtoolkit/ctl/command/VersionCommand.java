@@ -3,11 +3,10 @@ package org.pdtoolkit.ctl.command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Properties;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.View;
 
 /** {@code version} and {@code -V}: prints the version and build information. */
@@ -22,41 +21,49 @@ final class VersionCommand {
     }
 
     static void show(Invocation call) {
-        Properties build = new Properties();
+        record Build(
+                String releaseVersion,
+                String edition,
+                String kernelType,
+                String gitHash,
+                String gitBranch,
+                String buildTime) {}
+        Properties file = new Properties();
         try (InputStream in = VersionCommand.class.getResourceAsStream("/pdctl-build.properties")) {
-            build.load(in);
+            file.load(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("release_version", build.getProperty("version"));
-        tree.put("edition", "Community");
-        tree.put("kernel_type", "Classic");
-        tree.put("git_hash", build.getProperty("git.hash"));
-        tree.put("git_branch", build.getProperty("git.branch"));
-        tree.put("build_time", build.getProperty("time"));
+        Build build =
+                new Build(
+                        file.getProperty("version"),
+                        "Community",
+                        "Classic",
+                        file.getProperty("git.hash"),
+                        file.getProperty("git.branch"),
+                        file.getProperty("time"));
         call.show(
                 new View() {
                     @Override
                     public String raw() {
                         return "Release Version: v"
-                                + tree.get("release_version")
+                                + build.releaseVersion
                                 + "\nEdition: "
-                                + tree.get("edition")
+                                + build.edition
                                 + "\nKernel Type: "
-                                + tree.get("kernel_type")
+                                + build.kernelType
                                 + "\nGit Commit Hash: "
-                                + tree.get("git_hash")
+                                + build.gitHash
                                 + "\nGit Branch: "
-                                + tree.get("git_branch")
+                                + build.gitBranch
                                 + "\nUTC Build Time:  "
-                                + tree.get("build_time")
+                                + build.buildTime
                                 + "\n";
                     }
 
                     @Override
                     public Object tree() {
-                        return tree;
+                        return Json.tree(build);
                     }
                 });
     }

@@ -19,6 +19,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
@@ -175,7 +176,7 @@ final class LocalForecast {
         ClusterModel model = new ClusterModel(stores, config, () -> bundles, limits);
         model.cluster.replication(replication);
         applied.forEach(model::apply);
-        model.settings(temporary.applyTo(Map.of()));
+        model.settings(temporary.values());
         return model;
     }
 

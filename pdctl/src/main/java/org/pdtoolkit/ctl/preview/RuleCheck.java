@@ -14,6 +14,7 @@ import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.schedule.query.PlacementCheck;
 import org.pdtoolkit.schedule.region.KeySpan;

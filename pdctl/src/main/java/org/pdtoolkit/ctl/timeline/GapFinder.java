@@ -9,6 +9,10 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.api.HistoryApi.Covered;
 import org.pdtoolkit.ctl.model.ElectionRecord;
+import org.pdtoolkit.api.RaftApi.Election;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Words;
@@ -63,7 +67,7 @@ final class GapFinder {
         for (TimeRange part : range.minus(explained)) {
             Instant start = Instant.MIN;
             String leader = null;
-            for (ElectionRecord election : elections) {
+            for (Election election : elections) {
                 add(uncovered, part.within(new TimeRange(start, election.time())), leader);
                 start = election.time();
                 leader = election.leader();
@@ -86,7 +90,7 @@ final class GapFinder {
     }
 
     private boolean hasAllElections() {
-        return !elections.isEmpty() && elections.size() < ElectionRecord.KEPT_MAX;
+        return !elections.isEmpty() && elections.size() < ElectionText.KEPT_MAX;
     }
 
     private static TimeRange period(long since, long until) {
@@ -154,11 +158,11 @@ final class GapFinder {
 
     /** Explains a gap that begins where a leader stopped recording. */
     private String afterLeader(TimeRange gap) {
-        for (ElectionRecord election : elections) {
+        for (Election election : elections) {
             if (election.time().isAfter(gap.since())
                     && election.time().isBefore(gap.until().plus(ELECTION_MAX))) {
                 // A winner that knew the previous leader has timed the outage with its own clock.
-                boolean timed = election.detectionMillis() > 0;
+                boolean timed = election.detectionMs() > 0;
                 Duration outage = Duration.ofMillis(election.totalMillis()).plus(ELECTION_MAX);
                 return timed && gap.length().compareTo(outage) > 0 ? OTHER_CLOCK : NO_LEADER;
             }

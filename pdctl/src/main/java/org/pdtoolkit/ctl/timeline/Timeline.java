@@ -18,6 +18,7 @@ import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.api.HistoryApi.Covered;
 import org.pdtoolkit.api.HistoryApi.EventPage;
 import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -29,6 +30,7 @@ import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.ElectionRecord;
+import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -54,7 +56,7 @@ public final class Timeline {
     private final Instant now;
 
     /** The elections, oldest first; {@code null} until they are needed. */
-    private List<ElectionRecord> elections;
+    private List<Election> elections;
 
     private CtlException electionsFailure;
 
@@ -254,13 +256,11 @@ public final class Timeline {
                 freshestFirst.isEmpty() ? connection : connection.withEndpoints(freshestFirst));
     }
 
-    private List<ElectionRecord> elections() {
+    private List<Election> elections() {
         if (elections == null) {
             elections = new ArrayList<>();
             try {
-                freshest()
-                        .getLocal("get the elections", RaftApi.ELECTIONS)
-                        .forEach(json -> elections.add(0, ElectionRecord.parse(Json.tree(json))));
+elections.addAll(freshest().getLocal("get the elections", RaftApi.ELECTIONS).reversed());
             } catch (CtlException e) {
                 Cancellation.check();
                 electionsFailure = e;
@@ -274,8 +274,8 @@ public final class Timeline {
         events.addAll(0, elections().stream().map(ElectionEvents::of).toList());
         if (electionsFailure != null) {
             addUnreadable("elections", electionsFailure, period, gaps);
-        } else if (elections.size() >= ElectionRecord.KEPT_MAX) {
-            String reason = "only the last " + ElectionRecord.KEPT_MAX + " elections are kept";
+        } else if (elections.size() >= ElectionText.KEPT_MAX) {
+            String reason = "only the last " + ElectionText.KEPT_MAX + " elections are kept";
             gaps.add(new Gap(before(elections.get(0).time(), period), "", reason));
         }
     }

@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.RaftApi.Election;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 
 /** Tests what a gap of a minute in the leader's record is attributed to. */
 class LeaderGapsTest {
-    private static ElectionRecord election(long millis, long detectionMillis) {
-        return ElectionRecord.parse(
+    private static Election election(long millis, long detectionMillis) {
+        return Election.parse(
                 Json.parse(
                         "{\"time\":\"%s\",\"leader\":\"pd1\",\"detection_ms\":%d}"
                                 .formatted(Instant.ofEpochMilli(millis), detectionMillis)));

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.Route;
 
 /**
@@ -123,7 +124,7 @@ public final class PdClient {
 
     /** Like {@link #get}, but a follower responds itself instead of forwarding to the leader. */
     public <T> T getLocal(String what, Route<T> route) {
-        return Json.read(route, call(new Request(what, route).local()).body());
+        return Json.read(route, callLocal(what, route).body());
     }
 
     /** Like {@link #get}, but returns empty if the server lacks the endpoint. */
@@ -151,6 +152,16 @@ public final class PdClient {
             }
             throw e;
         }
+    }
+
+    /** Reads the member list from the PD leader. */
+    public MemberApi.Members members() {
+        return get("get the members", MemberApi.MEMBERS);
+    }
+
+    /** Like {@link #call(String, Route)}, but a follower responds itself. */
+    public Response callLocal(String what, Route<?> route) {
+        return call(new Request(what, route).local());
     }
 
     /** Sends a read request and streams the response, which may be large. */

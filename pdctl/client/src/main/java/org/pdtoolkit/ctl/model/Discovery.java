@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.EtcdApi;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Failover;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -35,7 +37,7 @@ import org.pdtoolkit.ctl.model.MemberStates.Status;
 public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
     private static final long PROBE_MILLIS_MIN = 5_000;
     private static final long PROBE_MILLIS_MAX = 15_000;
-    static final String LINEARIZABLE_READ = Failover.LINEARIZABLE_READ;
+
     private static final Pattern SERVER_ID =
             Pattern.compile("etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"");
     private static final Pattern CLUSTER_ID =
@@ -150,7 +152,10 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
      */
     static boolean readsLinearizably(Connection member) {
         return Cancellation.orElse(
-                () -> new PdClient(member).getLocal("confirm the quorum", LINEARIZABLE_READ).ok(),
+                () ->
+                        new PdClient(member)
+                                .callLocal("confirm the quorum", EtcdApi.LINEARIZABLE_READ)
+                                .ok(),
                 false);
     }
 
@@ -239,7 +244,8 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
             Cancellation.check();
         }
         return Cancellation.orElse(
-                        () -> MemberHealth.readLocal(new PdClient(member)), List.<MemberHealth>of())
+                        () -> new PdClient(member).getLocal("get the members", MemberApi.HEALTH),
+                        List.<MemberHealth>of())
                 .stream()
                 .map(one -> new Listed(one.id(), one.name(), List.of(), one.clientUrls(), false))
                 .toList();

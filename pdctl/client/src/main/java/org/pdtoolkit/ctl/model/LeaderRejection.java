@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /** The label property {@code reject-leader}, which needs a scheduler that is off by default. */
@@ -15,12 +16,11 @@ public final class LeaderRejection {
     private LeaderRejection() {}
 
     /** Returns whether a response of {@code config} has a reject-leader label. */
-    public static boolean isSet(Object config) {
-        return !Fields.listOrEmpty(Json.field(config, "label-property"), "reject-leader").isEmpty();
+    public static boolean isSet(ConfigApi.Config config) {
+        return !config.rejectingLabels().isEmpty();
     }
 
     public static boolean hasScheduler(PdClient client) {
-        return Fields.items(client.json("get the schedulers", "/pd/api/v1/schedulers"))
-                .contains(SCHEDULER);
+        return client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains(SCHEDULER);
     }
 }

@@ -1,10 +1,13 @@
 package org.pdtoolkit.ctl.model;
 
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Response;
@@ -22,11 +25,11 @@ public final class LeaderRpc {
      */
     public static ProtoMessage call(
             PdClient client, String what, String method, ProtoMessage request) {
-        Response listed = client.get("get the leader", Members.PATH);
-        Members members = Members.withLoadingLeader(listed.body());
+        Response listed = client.call("get the leader", MemberApi.MEMBERS);
+        Members members = Json.read(MemberApi.MEMBERS, listed.body());
         Endpoint leader = leader(members, what);
         // The caller id distinguishes pdctl from a store, from which PD may withhold the GC state.
-        long clusterId = Long.parseUnsignedLong(members.clusterId());
+        long clusterId = members.header().clusterId();
         request.with(1, new ProtoMessage().with(1, clusterId).with(3, "pdctl"));
         GrpcCall call = new GrpcCall(client.connection());
         ProtoMessage response =
@@ -67,7 +70,9 @@ public final class LeaderRpc {
      */
     public static Endpoint leader(Members members, String what) {
         return members.members().stream()
-                .filter(member -> member.name().equals(members.leader()))
+                .filter(member ->
+                        members.pdLeader() != null
+                                && member.name().equals(members.pdLeader().name()))
                 .flatMap(member -> member.clientUrls().stream())
                 .findFirst()
                 .map(url -> Endpoint.parseList(url).get(0))

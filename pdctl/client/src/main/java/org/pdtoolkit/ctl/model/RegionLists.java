@@ -6,9 +6,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.RegionApi.Regions;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -40,24 +44,19 @@ public final class RegionLists {
     }
 
     /** Streams the body of a list. A retry on another member calls the reader again. */
-    public void body(String path, BodyReader reader) {
-        Request request = new Request("get the regions", "GET", path, null);
+    public void body(Route<?> route, BodyReader reader) {
+        Request request = new Request("get the regions", route);
         client.read(local ? request.local() : request, reader);
     }
 
     /** Returns the number of all regions, or -1 if it is unknown. */
     public long count() {
-        long[] count = {-1};
         return Cancellation.orElse(
-                () -> {
-                    body(
-                            PdClient.API + "regions/count",
-                            body ->
-                                    count[0] =
-                                            RegionScan.parse(body, (region, same) -> {})
-                                                    .getOrDefault("count", -1L));
-                    return count[0];
-                },
+                () ->
+                        (local
+                                        ? client.getLocal("get the regions", RegionApi.COUNT)
+                                        : client.get("get the regions", RegionApi.COUNT))
+                                .count(),
                 -1L);
     }
 
@@ -66,10 +65,10 @@ public final class RegionLists {
      *
      * @return how many regions the list lacks, which only a debug bundle leaves out
      */
-    public long read(String path, Predicate<Region> wanted, Consumer<Listed> action) {
+    public long read(Route<?> route, Predicate<Region> wanted, Consumer<Listed> action) {
         long[] missing = {0};
         body(
-                path,
+                route,
                 body -> {
                     missing[0] = 0;
                     long count =
@@ -80,7 +79,7 @@ public final class RegionLists {
                                                 return wanted.test(region);
                                             },
                                             action)
-                                    .getOrDefault("count", 0L);
+                                    .count();
                     missing[0] += count;
                 });
         return Math.max(0, missing[0]);
@@ -96,7 +95,7 @@ public final class RegionLists {
                 List<Listed> selected = new ArrayList<>();
                 List<Bytes> ends = new ArrayList<>();
                 body(
-                        RegionScan.pagePath(new KeySpan(reached, span.end())),
+                        RegionScan.page(new KeySpan(reached, span.end())),
                         body -> {
                             selected.clear();
                             ends.clear();
@@ -118,31 +117,27 @@ public final class RegionLists {
     }
 
     /** Parses a list, and returns the numbers beside it as {@link RegionScan#parse} does. */
-    public static Map<String, Long> select(
+    public static Regions select(
             InputStream body, Predicate<Region> wanted, Consumer<Listed> action)
             throws IOException {
         Window window = new Window(body);
-        return RegionScan.walk(
+        return RegionApi.stream(
                 window,
-                parser -> {
-                    window.keepFrom(parser.currentTokenLocation().getByteOffset());
-                    RegionScan.region(
-                            parser,
-                            (region, count) -> {
-                                if (wanted.test(region)) {
-                                    String json =
-                                            window.textUntil(
-                                                    parser.currentTokenLocation().getByteOffset()
-                                                            + 1);
-                                    // Older releases of PD indent their lists.
-                                    action.accept(
-                                            new Listed(
-                                                    region,
-                                                    json.indexOf('\n') < 0
-                                                            ? json
-                                                            : Json.compact(Json.parse(json))));
-                                }
-                            });
+                in -> {
+                    window.keepFrom(in.currentTokenLocation().getByteOffset());
+                    Region region = ApiJson.read(RegionApi.RegionInfo.class, in).region();
+                    if (wanted.test(region)) {
+                        String json =
+                                window.textUntil(in.currentTokenLocation().getByteOffset() + 1);
+                        // Older releases of PD indent their lists.
+                        action.accept(
+                                new Listed(
+                                        region,
+                                        json.indexOf('\n') < 0
+                                                ? json
+                                                : Json.compact(Json.parse(json))));
+                    }
+                    return true;
                 });
     }
 
@@ -154,8 +149,8 @@ public final class RegionLists {
                     new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)),
                     wanted,
                     listed -> kept.add(listed.json()));
-        } catch (IOException e) {
-            throw RegionScan.invalid(e);
+        } catch (IOException | InvalidJsonException e) {
+            throw Json.invalid(e);
         }
         return json(kept);
     }

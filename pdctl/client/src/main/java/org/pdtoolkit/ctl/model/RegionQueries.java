@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.query.CountFilter;
 import org.pdtoolkit.schedule.query.RegionFilter;
@@ -66,9 +66,8 @@ public final class RegionQueries {
      * @param limit at most {@link RegionScan#PAGE_REGIONS}
      */
     public Optional<Page> read(KeySpan span, RegionMeasure order, int limit) {
-        String path =
-                PdClient.API
-                        + "regions/query?limit="
+        String query =
+                "limit="
                         + limit
                         + (order == null ? "" : "&sort=" + order.word())
                         + "&start_key="
@@ -79,16 +78,16 @@ public final class RegionQueries {
         Page[] page = new Page[1];
         try {
             lists.body(
-                    path,
+                    RegionApi.QUERY.query(query),
                     body -> {
                         List<RegionLists.Listed> regions = new ArrayList<>();
-                        Map<String, Long> counts =
+                        RegionApi.Regions counts =
                                 RegionLists.select(body, any -> true, regions::add);
-                        page[0] =
-                                new Page(
-                                        regions,
-                                        required(counts, "matched"),
-                                        required(counts, "unreported"));
+                        if (counts.matched() == null || counts.unreported() == null) {
+                            throw InvalidJsonException.missing(
+                                    counts.matched() == null ? "matched" : "unreported");
+                        }
+                        page[0] = new Page(regions, counts.matched(), counts.unreported());
                     });
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
@@ -97,12 +96,5 @@ public final class RegionQueries {
             return Optional.empty();
         }
         return Optional.of(page[0]);
-    }
-
-    private static long required(Map<String, Long> counts, String name) {
-        if (!counts.containsKey(name)) {
-            throw Fields.missing(name);
-        }
-        return counts.get(name);
     }
 }

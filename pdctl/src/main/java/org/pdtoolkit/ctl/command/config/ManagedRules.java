@@ -1,18 +1,11 @@
 package org.pdtoolkit.ctl.command.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
-import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -22,7 +15,6 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 
 /** The placement rules that a settings file may hold, and their JSON form. */
 final class ManagedRules {
-    private static final JsonFactory JSON = new JsonFactory();
 
     private ManagedRules() {}
 
@@ -32,52 +24,26 @@ final class ManagedRules {
         Map<String, RuleGroup> groups = new TreeMap<>();
         client.read(
                 RuleGroups.GET,
-                RuleGroups.BUNDLES,
+                RuleApi.BUNDLES,
                 body -> {
                     rules.clear();
                     groups.clear();
-                    try (JsonParser parser = JSON.createParser(body)) {
-                        parser.nextToken();
-                        while (parser.nextToken() == JsonToken.START_OBJECT) {
-                            readBundle(parser, rules, groups);
-                        }
-                    }
+                    RuleApi.forEachBundle(
+                            body,
+                            id -> RuleOwner.programOf(id).isEmpty(),
+                            bundle -> {
+                                String id = bundle.groupId();
+                                groups.put(
+                                        id,
+                                        new RuleGroup(
+                                                id, bundle.groupIndex(), bundle.groupOverride()));
+                                bundle.rules().stream()
+                                        .map(rule -> rule.input().stored())
+                                        .forEach(rule -> rules.put(rule.key(), rule));
+                            });
                 });
         rules.putIfAbsent(RuleSet.DEFAULT_RULE, null);
         return RuleSet.defaults(Settings.DEFAULTS).with(rules, groups);
-    }
-
-    private static void readBundle(
-            JsonParser parser, Map<Rule.Key, Rule> rules, Map<String, RuleGroup> groups)
-            throws IOException {
-        Map<String, Object> bundle = new TreeMap<>();
-        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-            if (parser.nextToken() != JsonToken.START_ARRAY) {
-                bundle.put(field, tree(parser));
-            } else if (RuleOwner.programOf(Json.text(bundle, "group_id")).isPresent()) {
-                parser.skipChildren();
-            } else {
-                while (parser.nextToken() == JsonToken.START_OBJECT) {
-                    Rule rule =
-                            RuleJson.input(Json.text(bundle, "group_id"), tree(parser)).stored();
-                    rules.put(rule.key(), rule);
-                }
-            }
-        }
-        String id = Json.text(bundle, "group_id");
-        if (RuleOwner.programOf(id).isEmpty()) {
-            boolean override = Json.text(bundle, "group_override").equals("true");
-            long index = Long.parseLong(bundle.getOrDefault("group_index", 0).toString());
-            groups.put(id, new RuleGroup(id, index, override));
-        }
-    }
-
-    private static Object tree(JsonParser parser) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator copy = JSON.createGenerator(text)) {
-            copy.copyCurrentStructure(parser);
-        }
-        return Json.parse(text.toString());
     }
 
     /** Returns the fields of a rule that are set, without its group and id. Null for no rule. */

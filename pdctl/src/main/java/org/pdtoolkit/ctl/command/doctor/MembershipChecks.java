@@ -6,6 +6,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -14,10 +17,8 @@ import org.pdtoolkit.ctl.client.TransportFailure;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.HistoryGroup;
 import org.pdtoolkit.ctl.model.MemberIdentity;
-import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -312,16 +313,16 @@ final class MembershipChecks {
 
     /** Reports the preferred members that the leader does not hand over to, and returns them. */
     private Set<String> waitingMembers() {
-        MemberRaft.Succession succession =
+        RaftApi.Succession succession =
                 states.raftLeader()
-                        .map(leader -> MemberRaft.read(cluster.connection(), states, leader))
-                        .map(MemberRaft::succession)
+                        .map(leader -> leader.withRaft(cluster.connection()).raft())
+                        .map(RaftApi.RaftState::succession)
                         .orElse(null);
         Set<String> waiting = new HashSet<>();
         if (succession == null) {
             return waiting;
         }
-        for (MemberRaft.Candidate one : succession.candidates()) {
+        for (RaftApi.Candidate one : succession.candidates()) {
             if (one.priority() > succession.priority() && one.failures() >= FAILURES_REPORTED) {
                 waiting.add(one.name());
                 report.warning(
@@ -339,9 +340,9 @@ final class MembershipChecks {
 
     private void versions() {
         Set<String> versions = new TreeSet<>();
-        for (Members.Member member : cluster.members().members()) {
-            if (!member.name().isEmpty() && !member.version().isEmpty()) {
-                versions.add(member.version());
+        for (MemberApi.Member member : cluster.members().members()) {
+            if (!member.name().isEmpty() && !member.binaryVersion().isEmpty()) {
+                versions.add(member.binaryVersion());
             }
         }
         if (versions.size() > 1) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.EtcdApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -210,7 +211,7 @@ final class StorageChecks {
         try {
             return List.of(
                     cluster.client()
-                            .getLocal("get the alarms", "/health?serializable=true")
+                            .callLocal("get the alarms", EtcdApi.HEALTH.query("serializable=true"))
                             .body());
         } catch (CtlException e) {
             if (ALARM.matcher(e.serverMessage()).find()) {

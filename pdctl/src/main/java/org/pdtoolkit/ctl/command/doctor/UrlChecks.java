@@ -1,18 +1,17 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.FailingCalls;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.FailingCalls;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.PeerView;
 
 /**
  * Checks that the URLs in the member list are those that the members are configured with. A wrong
@@ -35,7 +34,11 @@ final class UrlChecks {
 
     void run() {
         peerUrls();
-        cluster.askEach(FailingCalls::read).forEach(this::failingCalls);
+        cluster.askEach(client ->
+                        client.getIfServed("get the failing calls", RaftApi.IDENTITY)
+                                .map(RaftApi.Identity::failingCalls)
+                                .orElse(List.of()))
+                .forEach(this::failingCalls);
         if (cluster.hasLeader()) {
             clientUrls();
         }
@@ -43,30 +46,28 @@ final class UrlChecks {
 
     /** Needs no quorum, and finds a moved member also if only its peers hear from it. */
     private void peerUrls() {
-        List<PeerView> views = new ArrayList<>();
-        for (ClusterView.Reply<Optional<PeerView>> reply :
-                cluster.askEach(PeerView::read).values()) {
+        List<Peers> views = new ArrayList<>();
+        for (ClusterView.Reply<Optional<Peers>> reply : cluster.askEach(PeerLinks::of).values()) {
             if (reply.failure() == null) {
                 reply.value().ifPresent(views::add);
             } else if (cluster.hasLeader()) {
                 report.notChecked(CHECK, reply.failure());
             }
         }
-        Map<String, PeerView.Peer> moved = new TreeMap<>();
-        for (PeerView view : views) {
-            view.peers().stream()
-                    .filter(peer -> !peer.configuredUrls().isEmpty())
-                    .filter(peer -> !peer.isStoredAs(peer.configuredUrls()))
+        Map<String, RaftApi.PeerLink> moved = new TreeMap<>();
+        for (Peers view : views) {
+            view.members().stream()
+                    .filter(peer -> !peer.announcedPeerUrls().isEmpty())
+                    .filter(peer -> !peer.isStoredAs(peer.announcedPeerUrls()))
                     .forEach(peer -> moved.putIfAbsent(peer.label(), peer));
         }
-        for (PeerView.Peer peer : moved.values()) {
-            String configured = String.join(",", peer.configuredUrls());
+        for (RaftApi.PeerLink peer : moved.values()) {
+            String configured = String.join(",", peer.announcedPeerUrls());
             boolean single = moved.size() == 1 && cluster.hasLeader() && !peer.name().isEmpty();
             report.warning(
                     CHECK,
                     "%s is configured with the peer URLs %s, but the members dial it at %s"
-                            .formatted(
-                                    peer.label(), configured, String.join(",", peer.storedUrls())),
+                            .formatted(peer.label(), configured, String.join(",", peer.peerUrls())),
                     "correct its advertise-peer-urls, or, if it has moved, store the new URLs"
                             + (single
                                     ? ""
@@ -104,7 +105,7 @@ final class UrlChecks {
     }
 
     private void clientUrls() {
-        cluster.askEach(client -> client.getLocal("get the configuration", API + "config").body())
+        cluster.askEach(client -> client.getLocal("get the configuration", ConfigApi.ALL))
                 .forEach(this::checkMember);
         List<String> local = new ArrayList<>();
         int started = 0;
@@ -134,14 +135,15 @@ final class UrlChecks {
     }
 
     /** Compares a member list entry with the configuration of the server at its URL. */
-    private void checkMember(MemberStates.Member member, ClusterView.Reply<String> reply) {
+    private void checkMember(
+            MemberStates.Member member, ClusterView.Reply<ConfigApi.Config> reply) {
         if (reply.failure() != null) {
             report.notChecked(CHECK, reply.failure());
             return;
         }
-        Object config = Json.parse(reply.value());
-        String name = Json.text(config, "name");
-        String advertised = Json.text(config, "advertise-client-urls");
+        ConfigApi.Config config = reply.value();
+        String name = config.name();
+        String advertised = config.advertiseClientUrls();
         String listed = String.join(",", member.clientUrls());
         if (!name.isEmpty() && !name.equals(member.name())) {
             wrong.add(name + " responds at " + listed + ", the address of " + member.name());

@@ -2,18 +2,17 @@ package org.pdtoolkit.ctl.command.keyspace;
 
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
-import org.pdtoolkit.ctl.client.Json;
 
 /**
  * {@code resource-manager}: shows and changes the configuration of the resource group controller.
  */
 public final class ResourceCommand {
-    private static final String CONTROLLER = "/resource-manager/api/v1/config/controller";
 
     private ResourceCommand() {}
 
@@ -28,7 +27,7 @@ public final class ResourceCommand {
                                                 "show",
                                                 "Shows the controller settings.",
                                                 "get the controller settings",
-                                                CONTROLLER)
+                                                ResourceApi.CONTROLLER)
                                         .collected()
                                         .example(words + "show"))
                         .with(
@@ -60,10 +59,10 @@ public final class ResourceCommand {
         String key = call.argument(0);
         Object value = Values.numberOrText(call.argument(1));
         call.client()
-                .post(
+                .call(
                         "change the controller settings",
-                        CONTROLLER,
-                        Json.compact(Map.of(key, value)));
+                        ResourceApi.SET_CONTROLLER,
+                        Map.of(key, value));
         call.success(Map.of("key", key, "value", value));
     }
 }

@@ -1,17 +1,16 @@
 package org.pdtoolkit.ctl.command.live;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.ScaleOut;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Explanation.Finding;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
 import org.pdtoolkit.ctl.model.SchedulingPause;
@@ -103,7 +102,7 @@ final class BalanceWait implements WaitCommand.Condition {
         if (!halts.isEmpty()) {
             return restart(now, halts.get(0).reason());
         }
-        Object schedule = get(client, "the settings", "config/schedule");
+        ConfigApi.Schedule schedule = client.get("get the settings", ConfigApi.SCHEDULE);
         StoreBalance balance = new StoreBalance(stores, schedule);
         if (!balance.sizesKnown()) {
             return restart(now, "PD has not received the sizes of the regions yet");
@@ -112,11 +111,11 @@ final class BalanceWait implements WaitCommand.Condition {
         if (operators == 0 && balance.regionsEven() && balance.leadersEven()) {
             return restart(now, repairs.whyNotRepaired(client));
         }
-        boolean limited = !Json.text(schedule, "store-limit-version").equals("v2");
+        boolean limited = schedule.limitsRates();
         ScaleOut scaleOut =
                 new ScaleOut(
                         balance.readRules(client).shares(0),
-                        limited ? get(client, "the store limits", "stores/limit") : null);
+                        limited ? client.get("get the store limits", StoreApi.LIMITS) : null);
         String head =
                 scaleOut.shares().get(0).missingMib() > scaleOut.shares().get(0).regionMib()
                         ? scaleOut.progress()
@@ -177,8 +176,8 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static long balanceOperators(PdClient client) {
-        return Fields.items(get(client, "the operators", "operators")).stream()
-                .filter(operator -> operator.toString().matches("(?s)\"?balance-(region|leader).*"))
+        return client.get("get the operators", SchedulingApi.OPERATORS).stream()
+                .filter(operator -> operator.matches("(?s)\"?balance-(region|leader).*"))
                 .count();
     }
 
@@ -200,7 +199,7 @@ final class BalanceWait implements WaitCommand.Condition {
                 new ArrayList<>(SchedulingStops.blocksInSettings(client, temporary));
         all.addAll(
                 SchedulingBlock.missingSchedulers(
-                        Fields.items(get(client, "the schedulers", "schedulers"))));
+                        client.get("get the schedulers", SchedulingApi.SCHEDULERS)));
         all.addAll(pauses);
         List<Finding> found = new ArrayList<>();
         if (!balance.regionsEven()) {
@@ -279,7 +278,10 @@ final class BalanceWait implements WaitCommand.Condition {
 
     /** Returns why the idle schedulers have not finished, or an empty string if they have. */
     private static String whyStalled(
-            PdClient client, StoreBalance balance, StoreLiveness stores, Object schedule) {
+            PdClient client,
+            StoreBalance balance,
+            StoreLiveness stores,
+            ConfigApi.Schedule schedule) {
         long empty = StoreBalance.emptyRegions(client);
         ScaleOut left = new ScaleOut(balance.shares(empty), null);
         Share emptiest = left.shares().get(0);
@@ -289,13 +291,12 @@ final class BalanceWait implements WaitCommand.Condition {
         String id = Long.toUnsignedString(emptiest.store());
         double free = 1 - stores.get(emptiest.store()).usedShare();
         Finding cause;
-        if (free < 1 - Fields.decimalOr(schedule, "low-space-ratio", 1)) {
+        if (free < 1 - schedule.lowSpaceRatio()) {
             cause =
                     stuck(
                             "its disk usage is above low-space-ratio",
                             "free disk space on store " + id);
-        } else if (Fields.decimalOr(schedule, "tolerant-size-ratio", 0) > 0
-                && !balance.unfinished(empty)) {
+        } else if (schedule.tolerantSizeRatio() > 0 && !balance.unfinished(empty)) {
             cause =
                     stuck(
                             "tolerant-size-ratio allows the difference",
@@ -312,10 +313,6 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static Finding stuck(String reason, String step) {
-        return new Finding("balance", reason, "", "", true, step);
-    }
-
-    private static Object get(PdClient client, String what, String path) {
-        return client.json("get " + what, API + path);
+        return Finding.of("balance", reason, "", true, step);
     }
 }

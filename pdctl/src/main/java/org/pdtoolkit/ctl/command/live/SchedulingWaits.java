@@ -1,22 +1,21 @@
 package org.pdtoolkit.ctl.command.live;
 
-import static org.pdtoolkit.ctl.client.PdClient.API;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.SchedulingApi.Finding;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation;
-import org.pdtoolkit.ctl.model.Explanation.Finding;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.RegionRepairs;
 import org.pdtoolkit.ctl.model.RegionRepairs.State;
@@ -152,10 +151,8 @@ final class SchedulingWaits {
     private static String timeLeft(PdClient client, String id) {
         try {
             double seconds =
-                    Fields.decimalOr(
-                            client.json("get the progress", API + "stores/progress?id=" + id),
-                            "left_seconds",
-                            0);
+                    client.get("get the progress", StoreApi.PROGRESS.query("id=" + id))
+                            .leftSeconds();
             return seconds > 0 && seconds < ESTIMATE_MAX.toSeconds()
                     ? ", about "
                             + Times.span(Duration.ofSeconds((long) Math.ceil(seconds)))
@@ -174,7 +171,7 @@ final class SchedulingWaits {
         causes.addAll(pausedRepair(client));
         RegionQuorum quorum = RegionQuorum.read(client);
         if (quorum.lost() > 0) {
-            causes.add(new Finding("quorum", noQuorum(quorum), "", "no-quorum", true, RECOVER));
+            causes.add(Finding.of("quorum", noQuorum(quorum), "no-quorum", true, RECOVER));
         }
         return causes;
     }
@@ -185,7 +182,7 @@ final class SchedulingWaits {
     }
 
     private String whyNotIdle(PdClient client) {
-        int busy = Fields.items(Json.parse(get(client, "operators"))).size();
+        int busy = client.get("get the operators", SchedulingApi.OPERATORS).size();
         return whyNotRepaired(client, busy);
     }
 
@@ -258,20 +255,26 @@ final class SchedulingWaits {
     /** Looks for repairs in the lists of pd-server. */
     private static String inLists(PdClient client, List<Finding> stops) {
         for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
-            Object page = Json.parse(get(client, "regions/check/" + kind));
-            long count = Fields.unsigned(page, "count");
+            RegionApi.Regions page = client.get("check the regions", RegionApi.CHECK.at(kind));
+            long count = page.count();
             if (count > 0) {
-                List<?> regions = Fields.listOrEmpty(page, "regions");
+                List<RegionApi.RegionInfo> regions = page.regions();
                 return have(count)
                         + (kind.startsWith("e") ? " an " : " a ")
                         + kind
                         + describe(
                                 stops.isEmpty() && !regions.isEmpty()
-                                        ? why(client, Json.text(regions.get(0), "id"))
+                                        ? why(
+                                                client,
+                                                Long.toUnsignedString(regions.getFirst().id()))
                                         : stops);
             }
         }
-        return "REPLICATED".equals(Json.parse(get(client, "regions/replicated?startKey=&endKey=")))
+        return "REPLICATED"
+                        .equals(
+                                client.get(
+                                        "check the regions",
+                                        RegionApi.REPLICATED.query("startKey=&endKey=")))
                 ? ""
                 : "some regions do not satisfy their placement rules" + describe(stops);
     }
@@ -318,11 +321,6 @@ final class SchedulingWaits {
             }
         }
         return text.toString();
-    }
-
-    private static String get(PdClient client, String path) {
-        String what = path.equals("operators") ? "get the operators" : "check the regions";
-        return client.get(what, API + path).body();
     }
 
     private static String have(long regions) {

@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.ExplanationView;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.Connection;
@@ -13,7 +14,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Sections;
@@ -69,7 +69,7 @@ final class TopRegionView implements TopView {
     private static ExplanationView explanation(PdClient client, String id) {
         try {
             String body =
-                    client.get("explain the region", Explanation.PATH + "region/" + id).body();
+                    client.call("explain the region", SchedulingApi.EXPLAIN_REGION.at(id)).body();
             return ExplanationView.of(body);
         } catch (CtlException e) {
             throw e.is(Reason.MISSING_ROUTE)

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -99,7 +100,7 @@ record TopRegions(List<Row> rows, long total, long matching) {
         long[] counts = new long[2];
         client.read(
                 "get the regions of store " + store,
-                "/pd/api/v1/regions/store/" + store,
+                RegionApi.OF_STORE.at(store),
                 body -> {
                     // The client starts again on another member if a response breaks off.
                     first.clear();

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberClient;
@@ -17,7 +19,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code log}: shows or sets the log level of a member. */
@@ -57,8 +58,7 @@ public final class LogCommand {
                     "for example: pdctl log debug");
         }
         Request request =
-                new Request(
-                        "set the log level", "POST", "/pd/api/v1/admin/log", Json.compact(level));
+                new Request("set the log level", AdminApi.SET_LOG_LEVEL, Json.compact(level));
         List<String> words = call.arguments();
         if (words.size() == 1) {
             call.client().call(request);
@@ -85,7 +85,7 @@ public final class LogCommand {
     private static List<Endpoint> resolve(Invocation call, String word) {
         if (word.matches("[^:/%]+")) {
             try {
-                return LeaderTransfer.requireMember(call, word).endpoints();
+                return Endpoint.of(LeaderTransfer.requireMember(call, word));
             } catch (CtlException e) {
                 if (!word.contains(".") || e.exit() == ExitCode.INTERRUPTED) {
                     throw e;
@@ -100,18 +100,17 @@ public final class LogCommand {
         PdClient client = call.client();
         Map<String, Object> levels = new TreeMap<>();
         CtlException failure = null;
-        for (Members.Member member : Members.read(client).members()) {
+        for (MemberApi.Member member : client.members().members()) {
             if (member.name().isEmpty()) {
                 continue;
             }
             try {
-                String config =
-                        new PdClient(client.connection().withEndpoints(member.endpoints()))
-                                .getLocal(
-                                        "get the log level of " + member.name(), ApiCommands.CONFIG)
-                                .body();
+                PdClient own = new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
                 levels.put(
-                        member.name(), Json.text(Json.field(Json.parse(config), "log"), "level"));
+                        member.name(),
+                        own.getLocal("get the log level of " + member.name(), ConfigApi.ALL)
+                                .log()
+                                .level());
             } catch (CtlException e) {
                 Cancellation.check();
                 levels.put(member.name(), null);

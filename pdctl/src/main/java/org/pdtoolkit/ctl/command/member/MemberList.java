@@ -6,12 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -38,12 +40,12 @@ record MemberList(PdClient client, MemberView view) implements TableView {
 
     @Override
     public Object tree() {
-        Members list = Members.parse(view.body());
+        Members list = Json.read(MemberApi.MEMBERS, view.body());
         MemberConditions known = MemberConditions.read(client);
-        List<Members.Member> members = new ArrayList<>(list.members());
-        members.sort(Comparator.comparing(Members.Member::name));
+        List<MemberApi.Member> members = new ArrayList<>(list.members());
+        members.sort(Comparator.comparing(MemberApi.Member::name));
         List<Object> records = new ArrayList<>();
-        for (Members.Member member : members) {
+        for (MemberApi.Member member : members) {
             boolean unhealthy = known.isUnhealthy(member.id());
             Map<String, Object> record = new LinkedHashMap<>();
             record.put("name", member.name());
@@ -54,7 +56,7 @@ record MemberList(PdClient client, MemberView view) implements TableView {
                     "is_learner", known.membership() == null ? null : known.isLearner(member.id()));
             record.put("health", known.health() == null ? null : !unhealthy);
             record.put("client_urls", member.clientUrls());
-            record.put("binary_version", member.version());
+            record.put("binary_version", member.binaryVersion());
             record.put(
                     "start_timestamp",
                     unhealthy ? null : Cancellation.orElse(() -> startTimestamp(member), null));
@@ -64,11 +66,9 @@ record MemberList(PdClient client, MemberView view) implements TableView {
         return records;
     }
 
-    private Object startTimestamp(Members.Member member) {
-        PdClient direct = new PdClient(client.connection().withEndpoints(member.endpoints()));
-        return Json.field(
-                Json.parse(direct.getLocal("get the status", "/pd/api/v1/status").body()),
-                "start_timestamp");
+    private Object startTimestamp(MemberApi.Member member) {
+        PdClient direct = new PdClient(client.connection().withEndpoints(Endpoint.of(member)));
+        return direct.getLocal("get the status", MemberApi.STATUS).startTimestamp();
     }
 
     @Override

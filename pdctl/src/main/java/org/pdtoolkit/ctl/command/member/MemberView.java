@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
-import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -27,7 +27,7 @@ import org.pdtoolkit.ctl.render.TableView;
  */
 record MemberView(String body, PdClient client) implements TableView {
     static MemberView read(PdClient client) {
-        return new MemberView(client.get("get the members", Members.PATH).body(), client);
+        return new MemberView(client.call("get the members", MemberApi.MEMBERS).body(), client);
     }
 
     @Override
@@ -42,11 +42,11 @@ record MemberView(String body, PdClient client) implements TableView {
 
     @Override
     public Table table() {
-        Members list = Members.parse(body);
+        Members list = Json.read(MemberApi.MEMBERS, body);
         MemberConditions known = MemberConditions.read(client);
         List<List<String>> rows = new ArrayList<>();
-        List<Members.Member> members = new ArrayList<>(list.members());
-        members.sort(Comparator.comparing(Members.Member::name));
+        List<MemberApi.Member> members = new ArrayList<>(list.members());
+        members.sort(Comparator.comparing(MemberApi.Member::name));
         Connection quick = client.connection().withTimeout(Duration.ofSeconds(1));
         List<String> releases = ParallelReads.map(members, member -> release(quick, member));
         // pd-server has only the version that it announces, which on pd-node is a setting.
@@ -55,7 +55,7 @@ record MemberView(String body, PdClient client) implements TableView {
                         || Cancellation.orElse(() -> ServerProgram.of(client), null)
                                 != ServerProgram.PD_SERVER;
         for (int i = 0; i < members.size(); i++) {
-            Members.Member member = members.get(i);
+            MemberApi.Member member = members.get(i);
             rows.add(
                     List.of(
                             member.name().isEmpty() ? "(not started)" : member.name(),
@@ -63,7 +63,7 @@ record MemberView(String body, PdClient client) implements TableView {
                             Long.toString(member.leaderPriority()),
                             hex(member.id()),
                             urls(member.clientUrls()),
-                            toolkit ? releases.get(i) : member.version(),
+                            toolkit ? releases.get(i) : member.binaryVersion(),
                             known.assessment(member.id())
                                     .map(MemberStates.Member::problem)
                                     .orElse("")));
@@ -85,7 +85,7 @@ record MemberView(String body, PdClient client) implements TableView {
         if (table.headings().contains("PROBLEM")) {
             // Only its id can name a member that has not started.
             boolean unnamed =
-                    Members.parse(body).members().stream()
+                    Json.read(MemberApi.MEMBERS, body).members().stream()
                             .anyMatch(member -> member.name().isEmpty());
             table =
                     table.fitting(
@@ -98,18 +98,19 @@ record MemberView(String body, PdClient client) implements TableView {
         return table.text(screen.columns(), paint);
     }
 
-    private static String release(Connection connection, Members.Member member) {
+    private static String release(Connection connection, MemberApi.Member member) {
         List<Endpoint> endpoints = MemberReport.endpoints(member.clientUrls());
         return endpoints.isEmpty()
                 ? ""
                 : Cancellation.orElse(
                         () ->
-                                MemberRaft.read(new PdClient(connection.withEndpoints(endpoints)))
+                                new PdClient(connection.withEndpoints(endpoints))
+                                        .getLocal("get the Raft state", RaftApi.STATE)
                                         .release(),
                         "");
     }
 
-    private static String role(Members list, Members.Member member, MemberConditions known) {
+    private static String role(Members list, MemberApi.Member member, MemberConditions known) {
         if (known.isUnhealthy(member.id())) {
             return "UNHEALTHY";
         }

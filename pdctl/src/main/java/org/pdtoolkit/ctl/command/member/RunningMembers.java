@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pdtoolkit.api.RaftApi;
+import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -14,7 +16,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
-import org.pdtoolkit.ctl.model.PeerView;
+import org.pdtoolkit.ctl.model.PeerLinks;
 
 /**
  * The processes that respond at the given addresses and at the stored client URLs. They belong to
@@ -27,13 +29,13 @@ final class RunningMembers {
      * @param history the id of the history of its data; empty if it has none yet
      */
     record Running(
-            Endpoint endpoint, PdClient client, PeerView view, String clusterId, String history) {
-        PeerView.Peer self() {
+            Endpoint endpoint, PdClient client, Peers view, String clusterId, String history) {
+        RaftApi.PeerLink self() {
             return view.self().orElseThrow();
         }
 
         List<String> configuredUrls() {
-            return self().configuredUrls();
+            return self().announcedPeerUrls().stream().sorted().toList();
         }
 
         private boolean sharesCluster(Running other) {
@@ -71,7 +73,7 @@ final class RunningMembers {
                         "pass only the addresses of one cluster; 'pdctl recover' lists each one");
             }
             found.add(given);
-            given.view().peers().stream()
+            given.view().members().stream()
                     .flatMap(peer -> peer.clientUrls().stream())
                     .filter(url -> url.startsWith("http"))
                     .forEach(url -> stored.addAll(Endpoint.parseList(url)));
@@ -103,7 +105,7 @@ final class RunningMembers {
         PdClient client = new PdClient(connection.withEndpoints(List.of(endpoint)));
         try {
             return new Attempt(
-                    PeerView.read(client)
+                    PeerLinks.of(client)
                             .filter(view -> view.self().isPresent())
                             .map(view -> identify(endpoint, client, view)),
                     null);
@@ -113,7 +115,7 @@ final class RunningMembers {
         }
     }
 
-    private static Running identify(Endpoint endpoint, PdClient client, PeerView view) {
+    private static Running identify(Endpoint endpoint, PdClient client, Peers view) {
         MemberIdentity identity = MemberIdentity.readLocal(client);
         return new Running(
                 endpoint, client, view, identity.raftClusterId(), identity.history().id());
@@ -124,7 +126,7 @@ final class RunningMembers {
     }
 
     private void add(Running running) {
-        Running known = byId.putIfAbsent(running.view().id(), running);
+        Running known = byId.putIfAbsent(running.view().memberId(), running);
         if (known != null && !known.configuredUrls().equals(running.configuredUrls())) {
             throw copied(running, "at " + known.endpoint());
         }
@@ -133,15 +135,15 @@ final class RunningMembers {
     /** Throws if a member is connected to another process with the id of {@code moved}. */
     void requireOnlyProcess(Running moved) {
         for (Running other : all()) {
-            Optional<PeerView.Peer> dialled =
-                    other.view().peer(moved.view().id()).filter(PeerView.Peer::connected);
+            Optional<RaftApi.PeerLink> dialled =
+                    other.view().peer(moved.view().memberId()).filter(RaftApi.PeerLink::connected);
             boolean arrives =
                     moved.view()
-                            .peer(other.view().id())
-                            .map(peer -> !peer.configuredUrls().isEmpty())
+                            .peer(other.view().memberId())
+                            .map(peer -> !peer.announcedPeerUrls().isEmpty())
                             .orElse(true);
             if (dialled.isPresent() && !arrives) {
-                throw copied(moved, "at " + String.join(",", dialled.get().storedUrls()));
+                throw copied(moved, "at " + String.join(",", dialled.get().peerUrls()));
             }
         }
     }

@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Summary;
@@ -17,7 +18,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.LeaderRpc;
-import org.pdtoolkit.ctl.model.Members;
 
 /**
  * {@code migrate save-regions} and {@code migrate load-regions}. A snapshot holds no regions, and
@@ -109,7 +109,7 @@ final class RegionTransfer {
     /** Returns why clients cannot route yet, or {@code null} if they can. */
     private CtlException attempt() throws IOException {
         try {
-            Members members = Members.parse(client.get("get the leader", Members.PATH).body());
+            Members members = client.members();
             Endpoint leader = LeaderRpc.leader(members, LOAD);
             missing = Routes.missing(client, missing);
             if (!missing.isEmpty() && !leader.equals(loaded)) {

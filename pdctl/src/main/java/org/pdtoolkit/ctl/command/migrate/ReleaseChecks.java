@@ -2,8 +2,9 @@ package org.pdtoolkit.ctl.command.migrate;
 
 import java.util.List;
 import java.util.Optional;
+import org.pdtoolkit.api.ResourceApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.PdRelease;
 
@@ -68,8 +69,7 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report) {
     }
 
     private void fits(PdRelease release) {
-        for (Object item : cluster.list("/pd/api/v1/schedulers")) {
-            String name = String.valueOf(item);
+        for (String name : cluster.list(SchedulingApi.SCHEDULERS)) {
             if (lacksScheduler(release, name)) {
                 report.warning(
                         RELEASE,
@@ -78,13 +78,13 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report) {
             }
         }
         if (!release.has(PdRelease.Trait.RESOURCE_GROUPS)
-                && cluster.list("/resource-manager/api/v1/config/groups").size() > 1) {
+                && cluster.list(ResourceApi.GROUPS).size() > 1) {
             report.warning(
                     RELEASE,
                     "pd-server " + release + " does not serve resource groups",
                     "go back to a newer release if clients use them");
         }
-        PdRelease.parse(Json.text(cluster.config(), "cluster-version"))
+        PdRelease.parse(cluster.settings().clusterVersion())
                 .filter(stores ->
                         stores.compareTo(release) > 0 && !stores.series().equals(release.series()))
                 .ifPresent(stores ->

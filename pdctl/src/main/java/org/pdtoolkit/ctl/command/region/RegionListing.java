@@ -9,6 +9,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.HealthNotes;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -209,7 +212,7 @@ final class RegionListing {
     private void requirePeers(long store) {
         boolean[] found = {false};
         lists.read(
-                storePath(store),
+                RegionApi.OF_STORE.at(store),
                 region -> {
                     found[0] = true;
                     return false;
@@ -218,10 +221,6 @@ final class RegionListing {
         if (!found[0]) {
             throw RegionCommand.unknownStore(Long.toUnsignedString(store));
         }
-    }
-
-    private static String storePath(long store) {
-        return RegionCommand.REGIONS + "/store/" + Long.toUnsignedString(store);
     }
 
     /** Lets the server select the regions. Returns false if it cannot, or if that gains nothing. */
@@ -255,10 +254,10 @@ final class RegionListing {
 
             misplaced = new RuleCheck(call.client(), states.stores(), span -> true).misplaced();
         }
-        List<String> checkPaths =
+        List<Route<RegionApi.Regions>> checkPaths =
                 filters.checks().stream()
                         .filter(RegionFilter.LISTED_CHECKS::contains)
-                        .map(check -> RegionCommand.REGIONS + "/check/" + check)
+                        .map(RegionApi.CHECK::at)
                         .toList();
         if (!checkPaths.isEmpty() && checkPaths.size() == filters.checks().size()) {
             fromLists(checkPaths, region -> passes(region) && sorter.offer(region), sorter);
@@ -277,7 +276,7 @@ final class RegionListing {
         Set<Long> stores = filters.leaders().isEmpty() ? filters.stores() : filters.leaders();
         if (table == null && !stores.isEmpty() && 2 * regionsOn(stores) <= total) {
             fromLists(
-                    stores.stream().map(RegionListing::storePath).toList(),
+                    stores.stream().map(RegionApi.OF_STORE::at).toList(),
                     wanted.and(sorter::offer),
                     sorter);
         } else if (order != null
@@ -286,12 +285,7 @@ final class RegionListing {
                 && !hasFilter(call)) {
             complete = false;
             fromLists(
-                    List.of(
-                            RegionCommand.REGIONS
-                                    + "/"
-                                    + order.measure.route()
-                                    + "?limit="
-                                    + (limit + 1)),
+                    List.of(RegionApi.TOP.at(order.measure.route()).query("limit=" + (limit + 1))),
                     sorter::offer,
                     sorter);
         } else {
@@ -306,9 +300,10 @@ final class RegionListing {
                 .sum();
     }
 
-    private void fromLists(List<String> paths, Predicate<Region> wanted, RegionSorter sorter) {
+    private void fromLists(
+            List<Route<RegionApi.Regions>> paths, Predicate<Region> wanted, RegionSorter sorter) {
         Set<Long> seen = new HashSet<>();
-        for (String path : paths) {
+        for (Route<?> path : paths) {
             noteIfCut(
                     lists.read(
                             path,

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -33,7 +34,7 @@ record RegionsOfTable(Invocation call, TableRanges table) {
     }
 
     /** Shows the table's part of one of PD's lists. */
-    void showPartOf(String path, Predicate<Region> wanted) {
+    void showPartOf(Route<?> path, Predicate<Region> wanted) {
         Map<Long, RegionLists.Listed> regions = new LinkedHashMap<>();
         lists().read(
                         path,

@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.Added;
+import org.pdtoolkit.api.Named;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.StateDirectory;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 
@@ -24,7 +26,11 @@ import org.pdtoolkit.ctl.render.Console;
  * An open journal is locked, so that a user runs one restart of a cluster at a time.
  */
 final class RestartJournal implements AutoCloseable {
-    private static final String START = "start_timestamp_before";
+    /** The file. The start time is that before the restart; null until its command has run. */
+    private record Saved(List<Item> stores) {}
+
+    private record Item(
+            @Unsigned long storeId, @Added @Named("start_timestamp_before") Long start) {}
 
     private final Path file;
     private final FileChannel lock;
@@ -91,11 +97,9 @@ final class RestartJournal implements AutoCloseable {
                             + " without --resume");
         }
         try {
-            for (Object item : Json.list(Json.parse(Files.readString(file)), "stores")) {
-                Long start =
-                        Json.field(item, START) == null ? null : JsonNumbers.unsigned(item, START);
-                stores.put(JsonNumbers.unsigned(item, "store_id"), start);
-            }
+            Json.read(Saved.class, Files.readString(file))
+                    .stores
+                    .forEach(item -> stores.put(item.storeId, item.start));
         } catch (IOException | CtlException e) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -144,20 +148,15 @@ final class RestartJournal implements AutoCloseable {
     }
 
     private void save() {
-        List<Object> items = new ArrayList<>();
-        stores.forEach((id, start) -> {
-            Map<String, Object> item = new LinkedHashMap<>();
-            item.put("store_id", StoreStatus.json(id));
-            item.put(START, start);
-            items.add(item);
-        });
+        List<Item> items = new ArrayList<>();
+        stores.forEach((id, start) -> items.add(new Item(id, start)));
         try {
             if (items.isEmpty()) {
                 Files.deleteIfExists(file);
                 return;
             }
             Path next = file.resolveSibling(file.getFileName() + ".new");
-            Files.writeString(next, Json.pretty(Map.of("stores", items)));
+            Files.writeString(next, Json.pretty(new Saved(items)));
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw cannotSave(e);

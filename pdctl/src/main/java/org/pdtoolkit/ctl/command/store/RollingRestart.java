@@ -6,7 +6,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -16,7 +17,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.RestartLease;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
-import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -34,7 +34,7 @@ final class RollingRestart {
     /** Marks this user's restarts, so that a maintenance left by a killed pdctl is recognized. */
     private final String who;
 
-    private final List<Object> results = new ArrayList<>();
+    private final List<Result> results = new ArrayList<>();
     private String position = "";
 
     RollingRestart(
@@ -69,8 +69,13 @@ final class RollingRestart {
             refusal =
                     refusal == null && !verdict.safe() ? OkToStopCommand.refusal(verdict) : refusal;
             for (StoreStatus store : group) {
-                addResult(step, store, verdict.safe() ? "would restart" : "not safe")
-                        .put("reason", verdict.reasons());
+                results.add(
+                        new Result(
+                                step,
+                                store,
+                                verdict.safe() ? "would restart" : "not safe",
+                                verdict.reasons(),
+                                null));
             }
         }
         showResults();
@@ -104,7 +109,7 @@ final class RollingRestart {
             journal.finished(ids(group));
             Duration took = Duration.ofNanos(System.nanoTime() - stepStart);
             for (StoreStatus store : group) {
-                addResult(step, store, "restarted").put("seconds", took.toSeconds());
+                results.add(new Result(step, store, "restarted", null, took.toSeconds()));
             }
             Duration left =
                     Duration.ofNanos((System.nanoTime() - start) / step * (groups.size() - step));
@@ -194,33 +199,42 @@ final class RollingRestart {
         }
     }
 
-    private Map<String, Object> addResult(int step, StoreStatus store, String result) {
-        Map<String, Object> item = new LinkedHashMap<>();
-        item.put("step", step);
-        item.put("store_id", StoreStatus.json(store.id()));
-        item.put("address", store.address());
-        item.put("result", result);
-        // A further field would change the default columns of CSV and TSV.
-        if (call.flag(GlobalOptions.COLUMNS)
-                || (call.settings().format() != Format.CSV
-                        && call.settings().format() != Format.TSV)) {
-            item.put("engine", store.info().kind().engine());
+    /** The outcome for one store. A dry run has the reason, and a restart its duration. */
+    private record Result(
+            int step,
+            @Unsigned long storeId,
+            String address,
+            String result,
+            String engine,
+            @Nullable String reason,
+            @Nullable Long seconds) {
+        Result(int step, StoreStatus store, String result, String reason, Long seconds) {
+            this(
+                    step,
+                    store.id(),
+                    store.address(),
+                    result,
+                    store.info().kind().engine(),
+                    reason,
+                    seconds);
         }
-        results.add(item);
-        return item;
     }
 
     private void showResults() {
-        call.show(
-                new TabularResponse(Json.pretty(Map.of("stores", results)), RollingRestart::table));
+        call.show(new TabularResponse(Json.pretty(Map.of("stores", results)), tree -> table()));
     }
 
-    private static Table table(Object tree) {
-        List<String> fields = List.of("step", "store_id", "address", "result", "engine");
+    private Table table() {
         return new Table(
                 List.of("STEP", "ID", "ADDRESS", "RESULT", "ENGINE"),
-                Json.list(tree, "stores").stream()
-                        .map(item -> fields.stream().map(name -> Json.text(item, name)).toList())
+                results.stream()
+                        .map(one ->
+                                List.of(
+                                        Integer.toString(one.step),
+                                        Long.toUnsignedString(one.storeId),
+                                        one.address,
+                                        one.result,
+                                        one.engine))
                         .toList());
     }
 

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -30,8 +31,7 @@ import org.pdtoolkit.ctl.render.View;
 
 /** {@code store}: lists and deletes stores, and sets their labels and weights. */
 public final class StoreCommand {
-    static final String STORES = "/pd/api/v1/stores";
-    static final String STORE = "/pd/api/v1/store/";
+
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
     private static final List<String> CHECKED =
             List.of("up", "offline", "tombstone", "disconnected", "down");
@@ -93,9 +93,11 @@ public final class StoreCommand {
             StoreListing listing = StoreListing.of(call);
             String body =
                     listing.apply(
-                            call.client().get("get the stores", STORES + states(call)).body());
+                            call.client()
+                                    .call("get the stores", StoreApi.STORES.query(states(call)))
+                                    .body());
             call.show(new StoreView(body, Set.of("state", "node_state")).withMaintenance(call));
-            Object list = Json.parse(body);
+            StoreApi.Stores list = Json.read(StoreApi.STORES, body);
             RefusedStore.list(list).forEach(store -> call.note(store.finding()));
             UnregisteredStores unregistered = UnregisteredStores.of(list);
             if (!unregistered.ids().isEmpty()) {
@@ -105,7 +107,10 @@ public final class StoreCommand {
             throw CtlException.usage(
                     "--label and --sort cannot be combined with an id", "omit the id");
         } else {
-            String body = call.client().get("get the store", STORE + id(arguments.get(0))).body();
+            String body =
+                    call.client()
+                            .call("get the store", StoreApi.STORE.at(id(arguments.get(0))))
+                            .body();
             call.show(new StoreView(body, Set.of("state")).withMaintenance(call));
         }
     }
@@ -123,7 +128,7 @@ public final class StoreCommand {
                         "'" + word + "' is not a valid state; expected up, offline or tombstone",
                         "for example: pdctl store --state offline");
             }
-            query.append(query.length() == 0 ? "?state=" : "&state=").append(number);
+            query.append(query.length() == 0 ? "state=" : "&state=").append(number);
         }
         return query.toString();
     }
@@ -141,8 +146,8 @@ public final class StoreCommand {
 
     private static void check(Invocation call) {
         String state = capitalized(call.argument(0));
-        String path = STORES + "/check?state=" + ApiCommands.segment(state);
-        call.show(listed(call.client().get("get the stores", path).body()));
+        Route<?> route = StoreApi.IN_STATE.query("state=" + Route.encode(state));
+        call.show(listed(call.client().call("get the stores", route).body()));
     }
 
     /**
@@ -254,7 +259,8 @@ public final class StoreCommand {
     }
 
     private static void cancel(Invocation call, String id) {
-        call.client().post("set store " + id + " to Up", STORE + id + "/state?state=Up", null);
+        call.client()
+                .call("set store " + id + " to Up", StoreApi.SET_STATE.at(id).query("state=Up"));
         call.success(Map.of("store_id", id));
     }
 
@@ -275,7 +281,7 @@ public final class StoreCommand {
     }
 
     private static void setLabel(Invocation call) {
-        String path = STORE + id(call.argument(0)) + "/label";
+        String id = id(call.argument(0));
         List<String> words = call.arguments().subList(1, call.arguments().size());
         if (call.flag("--delete")) {
             if (words.size() != 1) {
@@ -283,7 +289,7 @@ public final class StoreCommand {
                         "--delete takes one key", "for example: pdctl store label 1 disk --delete");
             }
             String key = Json.compact(words.get(0));
-            Request request = new Request("delete the label", "DELETE", path, key);
+            Request request = new Request("delete the label", StoreApi.DELETE_LABEL.at(id), key);
             String message = Confirmation.send(call, request).body();
             call.show(new WriteResults.Done(message));
             return;
@@ -293,7 +299,11 @@ public final class StoreCommand {
         if (rewrite) {
             warnOfReservedLabels(call, labels.keySet());
         }
-        WriteResults.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels);
+        WriteResults.post(
+                call,
+                "set labels",
+                StoreApi.SET_LABELS.at(id).query(rewrite ? "force=true" : ""),
+                labels);
     }
 
     private static void warnOfReservedLabels(Invocation call, Set<String> kept) {
@@ -360,7 +370,8 @@ public final class StoreCommand {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("leader", weight(call.argument(1)));
         body.put("region", weight(call.argument(2)));
-        WriteResults.post(call, "set the weight", STORE + id(call.argument(0)) + "/weight", body);
+        WriteResults.post(
+                call, "set the weight", StoreApi.SET_WEIGHT.at(id(call.argument(0))), body);
     }
 
     private static JsonNumber weight(String text) {
@@ -378,7 +389,7 @@ public final class StoreCommand {
                 call,
                 "the records of all tombstone stores will be removed permanently",
                 "remove-tombstone");
-        call.client().delete("remove the tombstone stores", STORES + "/remove-tombstone");
+        call.client().call("remove the tombstone stores", StoreApi.REMOVE_TOMBSTONES);
         call.success(Map.of());
     }
 }
