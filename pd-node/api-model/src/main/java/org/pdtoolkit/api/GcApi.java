@@ -6,6 +6,7 @@ import static org.pdtoolkit.api.Route.V2;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The safe points of garbage collection, and other stored timestamps. */
 public final class GcApi {
@@ -17,7 +18,8 @@ public final class GcApi {
             Route.of("GET", V2 + "gc/safepoint/{id}").returning(KeyspaceSafePoint.class);
     public static final Route<List<GcAdvance>> PROGRESS =
             Route.of("GET", V1 + "gc/progress").listing(GcAdvance.class);
-    public static final Route<Object> COMPONENTS = Route.of("GET", V1 + "component-records");
+    public static final Route<List<Component>> COMPONENTS =
+            Route.of("GET", V1 + "component-records").listing(Component.class);
     public static final Route<Hold> HOLD = Route.of("GET", V1 + "gc/hold").returning(Hold.class);
     public static final Route<Object> END_HOLD = Route.of("DELETE", V1 + "gc/hold");
     public static final Route<FutureValues> FUTURE_TIMESTAMPS =
@@ -77,6 +79,51 @@ public final class GcApi {
             @Nullable @Unsigned Long endsAtSafePoint,
             @Nullable List<Long> keyspaces,
             @Nullable @Unsigned List<Long> storesNotRestarted) {}
+
+    /**
+     * The harmless fields of a record that TiDB, TiCDC or BR keeps in etcd. Each kind of record has
+     * only some of them, and the stored value has no path.
+     *
+     * @param startTs the start of the oldest transaction of a TiDB server
+     */
+    public record Component(
+            @Omitted String path,
+            @Omitted long startTs,
+            @Named("checkpoint-ts") @Omitted @Unsigned long checkpointTs,
+            @Omitted String ip,
+            @Omitted long listeningPort,
+            @Omitted String state,
+            @Omitted long statusPort) {
+        /** A record without any known field. */
+        public static final Component EMPTY = new Component("", 0, 0, "", 0, "", 0);
+
+        private static final Pattern PLAIN = Pattern.compile("[\\w.:-]{1,253}");
+
+        /** Reads a stored record. Any client can write one, so only plain values are kept. */
+        public static Component parse(String path, String value) {
+            if (path.contains("/minstartts/") && value.matches("[1-9]\\d{0,17}")) {
+                return new Component(path, Long.parseLong(value), 0, "", 0, "", 0);
+            }
+            Component all;
+            try {
+                all = ApiJson.read(Component.class, value);
+            } catch (InvalidJsonException e) {
+                all = EMPTY;
+            }
+            return new Component(
+                    path,
+                    0,
+                    all.checkpointTs,
+                    plain(all.ip),
+                    all.listeningPort,
+                    plain(all.state),
+                    all.statusPort);
+        }
+
+        private static String plain(String value) {
+            return PLAIN.matcher(value).matches() ? value : "";
+        }
+    }
 
     /** The stored timestamps that are ahead of the current one. */
     public record FutureValues(@Unsigned long current, List<FutureValue> values) {}

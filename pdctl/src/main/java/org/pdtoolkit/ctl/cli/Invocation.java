@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.preview.Effect;
 import org.pdtoolkit.ctl.render.Columns;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
+import org.pdtoolkit.ctl.render.KeyAnnotations;
 import org.pdtoolkit.ctl.render.Output;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.render.WordWrap;
@@ -265,7 +266,7 @@ public final class Invocation {
                 && flag(GlobalOptions.NAMES)
                 && names().isOn()) {
             Object tree = response.tree();
-            Object annotated = names().annotate(tree);
+            Object annotated = KeyAnnotations.add(tree, names());
             return Objects.equals(annotated, tree)
                     ? view
                     : new TabularResponse(Json.pretty(annotated), response.columns());

@@ -3,12 +3,13 @@ package org.pdtoolkit.ctl.tidb;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.GcApi.Component;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.keys.Keys;
@@ -28,20 +29,15 @@ final class ComponentRecords {
 
     private ComponentRecords() {}
 
-    /**
-     * Returns the records under a prefix as JSON objects, by key. A record without a value is null.
-     */
-    static Map<String, Object> read(Connection connection, String prefix) {
-        String path =
-                "/pd/api/v1/component-records?prefix="
-                        + Keys.urlEncode(Bytes.utf8(prefix).toArray());
-        Map<String, Object> records = new TreeMap<>();
-        Object served =
-                Cancellation.orElse(
-                        () -> Json.parse(new PdClient(connection).getLocal(WHAT, path).body()),
-                        null);
-        if (served instanceof List<?> list) {
-            list.forEach(record -> records.put(Json.text(record, "path"), record));
+    /** Returns the records under a prefix, by key. */
+    static Map<String, Component> read(Connection connection, String prefix) {
+        Route<List<Component>> route =
+                GcApi.COMPONENTS.query("prefix=" + Keys.urlEncode(Bytes.utf8(prefix).toArray()));
+        Map<String, Component> records = new TreeMap<>();
+        List<Component> served =
+                Cancellation.orElse(() -> new PdClient(connection).getLocal(WHAT, route), null);
+        if (served != null) {
+            served.forEach(record -> records.put(record.path(), record));
         } else if (prefix.equals(CHANGEFEEDS)) {
             range(connection, prefix, true).keySet().stream()
                     .filter(key -> key.contains(STATUS))
@@ -55,7 +51,7 @@ final class ComponentRecords {
         return records;
     }
 
-    private static Map<String, Object> range(
+    private static Map<String, Component> range(
             Connection connection, String prefix, boolean keysOnly) {
         ProtoMessage request =
                 new ProtoMessage()
@@ -66,17 +62,12 @@ final class ComponentRecords {
         if (!prefix.endsWith(GcHolders.MIN_START_TS)) {
             request = request.with(3, KEYS_MAX).with(7, 1).with(8, keysOnly ? 1 : 0);
         }
-        Map<String, Object> records = new TreeMap<>();
+        Map<String, Component> records = new TreeMap<>();
         for (ProtoMessage pair :
                 new GrpcCall(connection)
                         .askAny(WHAT, "etcdserverpb.KV/Range", request)
                         .messages(2)) {
-            String value = pair.text(5);
-            records.put(
-                    pair.text(1),
-                    value.matches("[1-9]\\d{0,17}")
-                            ? Map.of("start_ts", new JsonNumber(value))
-                            : Cancellation.orElse(() -> Json.parse(value), null));
+            records.put(pair.text(1), Component.parse(pair.text(1), pair.text(5)));
         }
         return records;
     }

@@ -10,11 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.GcApi.Component;
 import org.pdtoolkit.api.GcApi.SafePoints;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -36,7 +35,7 @@ public final class GcHolders {
     private record Changefeed(String name, String state, long checkpoint) {}
 
     private final Connection connection;
-    private final Map<String, Map<String, Object>> records = new HashMap<>();
+    private final Map<String, Map<String, Component>> records = new HashMap<>();
 
     public GcHolders(Connection connection) {
         this.connection = connection;
@@ -106,17 +105,20 @@ public final class GcHolders {
         String prefix = ComponentRecords.CHANGEFEEDS + cluster + "/";
         Instant point = Times.ofTso(ts);
         Instant halfway = point.plus(Duration.between(point, connection.now()).dividedBy(2));
-        Map<String, Object> all = read(ComponentRecords.CHANGEFEEDS);
+        Map<String, Component> all = read(ComponentRecords.CHANGEFEEDS);
         List<Changefeed> feeds = new ArrayList<>();
         all.forEach((key, status) -> {
             if (key.startsWith(prefix) && key.contains(ComponentRecords.STATUS)) {
                 String name = key.substring(prefix.length()).replace(ComponentRecords.STATUS, "/");
-                Object info = all.get(key.replace(ComponentRecords.STATUS, "/changefeed/info/"));
+                Component info =
+                        all.getOrDefault(
+                                key.replace(ComponentRecords.STATUS, "/changefeed/info/"),
+                                Component.EMPTY);
                 feeds.add(
                         new Changefeed(
                                 name.replaceFirst("^default/", ""),
-                                Json.text(info, "state"),
-                                JsonNumbers.unsigned(status, "checkpoint-ts")));
+                                info.state(),
+                                status.checkpointTs()));
             }
         });
         return feeds.stream()
@@ -148,20 +150,20 @@ public final class GcHolders {
         return ComponentRecords.read(connection, prefix).entrySet().stream()
                 .map(one ->
                         new Transaction(
-                                one.getKey().substring(prefix.length()),
-                                JsonNumbers.unsigned(one.getValue(), "start_ts")))
+                                one.getKey().substring(prefix.length()), one.getValue().startTs()))
                 .filter(one -> one.startTs() > 0)
                 .min(Comparator.comparingLong(Transaction::startTs))
                 .map(one -> {
                     String key = namespace + "/tidb/server/info/" + one.server();
+                    Component info = read(key).getOrDefault(key, Component.EMPTY);
                     return new Transaction(
-                            TidbServers.address(read(key).get(key), "listening_port")
+                            TidbServers.address(info.ip(), info.listeningPort())
                                     .orElse(one.server()),
                             one.startTs());
                 });
     }
 
-    private Map<String, Object> read(String prefix) {
+    private Map<String, Component> read(String prefix) {
         return records.computeIfAbsent(
                 prefix,
                 unread ->

@@ -5,14 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.TidbApi;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyValues;
 import org.pdtoolkit.ctl.keys.Memcomparable;
 
@@ -60,38 +58,30 @@ public record KeyColumn(
     private static final Set<Integer> INTEGERS = Set.of(1, 2, 3, 8, 9);
     private static final Set<Integer> STRINGS = Set.of(15, 249, 250, 251, 252, 253, CHAR);
 
-    /** Parses an element of a table's {@code cols}. */
-    static KeyColumn parse(Object json, int prefix) {
-        Object type = Json.field(json, "type");
+    static KeyColumn of(TidbApi.Column column, long prefix) {
+        TidbApi.ColumnType type = column.type();
         return new KeyColumn(
-                TableInfo.name(json, "name"),
-                number(type, "Tp"),
-                (number(type, "Flag") & UNSIGNED_FLAG) != 0,
-                number(type, "Flen"),
-                number(type, "Decimal"),
-                Json.text(type, "Collate"),
-                Json.list(type, "Elems").stream().map(String::valueOf).toList(),
-                prefix);
+                column.name().text(),
+                type.code(),
+                (type.flags() & UNSIGNED_FLAG) != 0,
+                size(type.length()),
+                size(type.scale()),
+                type.collation(),
+                type.elements(),
+                size(prefix));
     }
 
-    /** Returns a numeric field, or 0 if it is missing or negative, which means unspecified. */
-    static int number(Object json, String field) {
-        String text = Json.text(json, field);
-        return text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
+    /** Returns a declared size, or 0 if it is unspecified. */
+    private static int size(long declared) {
+        return declared < 0 || declared > Integer.MAX_VALUE ? 0 : (int) declared;
     }
 
-    /** Returns the JSON that {@link #parse} reads. */
-    Map<String, Object> json() {
+    /** Returns the column as a bundle stores it. */
+    TidbApi.Column saved() {
         int flags = (unsigned ? UNSIGNED_FLAG : 0) | (type == ROW_HANDLE ? PRIMARY_KEY_FLAG : 0);
-        return new TreeMap<>(
-                Map.of(
-                        "name",
-                        Map.of("O", name),
-                        "type",
-                        new TreeMap<>(
-                                Map.of(
-                                        "Tp", type, "Flag", flags, "Flen", length, "Decimal", scale,
-                                        "Collate", collation, "Elems", elements))));
+        return new TidbApi.Column(
+                new TidbApi.Name(name),
+                new TidbApi.ColumnType(type, flags, length, scale, collation, elements));
     }
 
     static KeyColumn handle(String name, int type, boolean unsigned) {

@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.api.TidbApi;
 
 /**
  * The columns in the keys of a table. An empty list of columns means that their types are unknown.
@@ -20,64 +18,36 @@ public record KeyLayout(
     static final KeyLayout UNKNOWN = new KeyLayout(List.of(), Map.of(), false);
     static final KeyColumn ROW_ID = KeyColumn.handle("_tidb_rowid", KeyColumn.ROW_HANDLE, false);
 
-    /** Parses a table in the JSON of TiDB's status port. */
-    static KeyLayout parse(Object table) {
-        List<?> all = Json.list(table, "cols");
-        boolean clustered = TableInfo.is(table, "is_common_handle");
+    static KeyLayout of(TidbApi.Table table) {
+        List<TidbApi.Column> all = table.cols();
+        boolean clustered = table.isCommonHandle();
         List<KeyColumn> row = all.isEmpty() || clustered ? List.of() : List.of(ROW_ID);
-        for (Object column : TableInfo.is(table, "pk_is_handle") ? all : List.of()) {
-            if ((KeyColumn.number(Json.field(column, "type"), "Flag") & KeyColumn.PRIMARY_KEY_FLAG)
-                    != 0) {
-                KeyColumn key = KeyColumn.parse(column, 0);
+        for (TidbApi.Column column : all) {
+            if (table.pkIsHandle() && (column.type().flags() & KeyColumn.PRIMARY_KEY_FLAG) != 0) {
+                KeyColumn key = KeyColumn.of(column, 0);
                 row = List.of(KeyColumn.handle(key.name(), KeyColumn.ROW_HANDLE, key.unsigned()));
             }
         }
         Map<Long, List<KeyColumn>> indexes = new HashMap<>();
-        for (Object index : Json.list(table, "index_info")) {
-            if (clustered && TableInfo.is(index, "is_primary")) {
+        for (TidbApi.Index index : table.indexInfo()) {
+            if (clustered && index.isPrimary()) {
                 row = columns(index, all);
             } else {
-                indexes.put(JsonNumbers.unsigned(index, "id"), columns(index, all));
+                indexes.put(index.id(), columns(index, all));
             }
         }
         return new KeyLayout(row, Map.copyOf(indexes), clustered);
     }
 
-    private static List<KeyColumn> columns(Object index, List<?> all) {
+    private static List<KeyColumn> columns(TidbApi.Index index, List<TidbApi.Column> all) {
         List<KeyColumn> columns = new ArrayList<>();
-        for (Object part : Json.list(index, "idx_cols")) {
-            int offset = KeyColumn.number(part, "offset");
-            if (offset >= all.size()) {
+        for (TidbApi.IndexColumn part : index.idxCols()) {
+            if (part.offset() < 0 || part.offset() >= all.size()) {
                 return List.of();
             }
-            columns.add(KeyColumn.parse(all.get(offset), KeyColumn.number(part, "length")));
+            columns.add(KeyColumn.of(all.get((int) part.offset()), part.length()));
         }
         return List.copyOf(columns);
-    }
-
-    /** Adds the fields that {@link #parse} reads to the JSON of a table and of its indexes. */
-    void addTo(Map<String, Object> table, List<Map<String, Object>> indexList) {
-        List<Object> all = new ArrayList<>();
-        for (Map<String, Object> index : indexList) {
-            index.put(
-                    "idx_cols",
-                    append(indexes.getOrDefault((Long) index.get("id"), List.of()), all));
-        }
-        List<Object> primary = append(row, all);
-        if (clustered) {
-            indexList.add(new TreeMap<>(Map.of("is_primary", true, "idx_cols", primary)));
-        }
-        table.put(clustered ? "is_common_handle" : "pk_is_handle", true);
-        table.put("cols", all);
-    }
-
-    private static List<Object> append(List<KeyColumn> columns, List<Object> all) {
-        List<Object> references = new ArrayList<>();
-        for (KeyColumn column : columns) {
-            references.add(new TreeMap<>(Map.of("offset", all.size(), "length", column.prefix())));
-            all.add(column.json());
-        }
-        return references;
     }
 
     /** Returns the columns of an index entry, which ends with the key of its row. */

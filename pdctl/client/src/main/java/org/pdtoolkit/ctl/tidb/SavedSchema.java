@@ -2,12 +2,18 @@ package org.pdtoolkit.ctl.tidb;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.TidbApi;
+import org.pdtoolkit.api.TidbApi.IndexColumn;
+import org.pdtoolkit.api.TidbApi.Name;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
 /** The tables that a debug bundle has saved. */
@@ -18,8 +24,8 @@ public final class SavedSchema implements Schema {
 
     /** Parses the result of {@link #json}. */
     SavedSchema(String json) {
-        for (Object item : Json.items(Json.parse(json))) {
-            TableInfo table = TableInfo.parse(Json.text(item, "database"), item);
+        for (TidbApi.Table saved : parse(json)) {
+            TableInfo table = TableInfo.of(saved.database(), saved);
             databases.computeIfAbsent(table.database(), name -> new ArrayList<>()).add(table);
             table.ids().forEach(id -> byId.put(id, table));
         }
@@ -28,13 +34,73 @@ public final class SavedSchema implements Schema {
     /** Returns the tables as a JSON list, with one table on each line. */
     public static String json(List<TableInfo> tables) {
         return tables.stream()
-                .map(table -> {
-                    Map<String, Object> json =
-                            new LinkedHashMap<>(Map.of("database", table.database()));
-                    json.putAll(table.json());
-                    return Json.compact(json);
-                })
+                .map(table -> Json.compact(saved(table)))
                 .collect(Collectors.joining(",\n", "[\n", "\n]\n"));
+    }
+
+    private static List<TidbApi.Table> parse(String json) {
+        try {
+            return ApiJson.readList(TidbApi.Table.class, json);
+        } catch (InvalidJsonException e) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "the bundle's table names are damaged: " + e.getMessage(),
+                    "pass --tidb off",
+                    e);
+        }
+    }
+
+    /** Returns a definition with only the columns of the keys, which {@link TableInfo#of} reads. */
+    private static TidbApi.Table saved(TableInfo table) {
+        KeyLayout layout = table.isDefined() ? table.layout() : KeyLayout.UNKNOWN;
+        List<TidbApi.Column> columns = new ArrayList<>();
+        List<TidbApi.Index> indexes = new ArrayList<>();
+        for (TableInfo.Index index : table.indexes()) {
+            List<IndexColumn> own =
+                    append(layout.indexes().getOrDefault(index.id(), List.of()), columns);
+            indexes.add(
+                    new TidbApi.Index(
+                            index.id(), new Name(index.name()), false, index.global(), own, null));
+        }
+        List<IndexColumn> primary = append(layout.row(), columns);
+        if (layout.clustered()) {
+            indexes.add(new TidbApi.Index(0, null, true, false, primary, null));
+        }
+        List<TidbApi.Partition> partitions =
+                table.partitions().stream()
+                        .map(one ->
+                                new TidbApi.Partition(
+                                        one.id(), new Name(one.name()), policy(one.policy())))
+                        .toList();
+        return new TidbApi.Table(
+                table.database(),
+                table.id(),
+                new Name(table.name()),
+                null,
+                policy(table.policy()),
+                layout.clustered(),
+                !layout.clustered(),
+                columns,
+                !table.isDefined(),
+                table.changedMillis() << TableInfo.TSO_LOGICAL_BITS,
+                indexes,
+                new TidbApi.Partitions(partitions, List.of(), List.of()),
+                new TidbApi.TiflashReplica(table.tiflashReplicas(), table.tiflashAvailable()),
+                null,
+                null);
+    }
+
+    private static List<IndexColumn> append(List<KeyColumn> key, List<TidbApi.Column> all) {
+        List<IndexColumn> references = new ArrayList<>();
+        for (KeyColumn column : key) {
+            references.add(new IndexColumn(all.size(), column.prefix()));
+            all.add(column.saved());
+        }
+        return references;
+    }
+
+    private static TidbApi.Policy policy(String name) {
+        return name.isEmpty() ? null : new TidbApi.Policy(new Name(name));
     }
 
     @Override

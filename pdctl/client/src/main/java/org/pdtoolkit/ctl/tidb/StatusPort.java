@@ -4,26 +4,23 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.TidbApi;
 import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.client.Transport;
@@ -41,8 +38,8 @@ final class StatusPort implements Schema {
     /** TiDB sets this bit in the ids of information_schema and its other in-memory databases. */
     private static final long IN_MEMORY = 1L << 62;
 
-    /** The most values kept of one item. A table has at most 8,192 partitions. */
-    private static final int VALUES_MAX = 200_000;
+    /** The most tokens read of one item. A table has at most 8,192 partitions and 4,096 columns. */
+    private static final int TOKENS_MAX = 500_000;
 
     private static final JsonFactory JSON =
             JsonFactory.builder()
@@ -53,46 +50,6 @@ final class StatusPort implements Schema {
                                     .maxNestingDepth(64)
                                     .build())
                     .build();
-
-    /** The fields to keep. */
-    private static final Set<String> FIELDS =
-            Set.of(
-                    "id",
-                    "name",
-                    "O",
-                    "db_name",
-                    "db_info",
-                    "table_info",
-                    "index_info",
-                    "idx_name",
-                    "is_primary",
-                    "is_global",
-                    "is_common_handle",
-                    "vector_index",
-                    "partition",
-                    "definitions",
-                    "adding_definitions",
-                    "dropping_definitions",
-                    "policy_ref_info",
-                    "view",
-                    "sequence",
-                    "tiflash_replica",
-                    "Count",
-                    "Available",
-                    "update_timestamp",
-                    "pk_is_handle",
-                    "cols",
-                    "idx_cols",
-                    "offset",
-                    "length",
-                    "type",
-                    "Tp",
-                    "Flag",
-                    "Flen",
-                    "Decimal",
-                    "Collate",
-                    "Elems",
-                    "version");
 
     private final Endpoint server;
     private final Transport transport;
@@ -106,70 +63,55 @@ final class StatusPort implements Schema {
 
     /** Throws unless the server responds as a running TiDB does. */
     void check() {
-        if (Json.text(document("/status"), "version").isEmpty()) {
+        TidbApi.Status status = document(TidbApi.STATUS, TidbApi.Status.class);
+        if (status == null || status.version().isEmpty()) {
             throw failure("it is not the status port of a TiDB server", null);
         }
     }
 
-    @Override
     public List<String> databases() {
-        List<String> names = new ArrayList<>();
-        items(
-                "/schema",
-                database -> {
-                    if ((JsonNumbers.unsigned(database, "id") & IN_MEMORY) == 0) {
-                        names.add(TableInfo.name(database, "db_name"));
-                    }
-                });
-        return names;
+        return items(TidbApi.DATABASES, TidbApi.Database.class).stream()
+                .filter(one -> (one.id() & IN_MEMORY) == 0)
+                .map(one -> one.dbName().text())
+                .toList();
     }
 
-    @Override
     public List<TableInfo> tables(String database) {
-        List<TableInfo> tables = new ArrayList<>();
-        if (isAddressable(database)) {
-            items(
-                    "/schema/" + segment(database) + "?id_name_only=true",
-                    table ->
-                            tables.add(
-                                    TableInfo.named(
-                                            JsonNumbers.unsigned(table, "id"),
-                                            database,
-                                            TableInfo.name(table, "name"))));
-        }
-        return tables;
+        return !isAddressable(database)
+                ? List.of()
+                : items(TidbApi.TABLES.at(database), TidbApi.Listed.class).stream()
+                        .map(one -> TableInfo.named(one.id(), database, one.name().text()))
+                        .toList();
     }
 
-    @Override
     public TableInfo byId(long id) {
-        Object found = document("/db-table/" + id);
+        TidbApi.Located found = document(TidbApi.BY_ID.at("" + id), TidbApi.Located.class);
         TableInfo table =
-                TableInfo.parse(
-                        TableInfo.name(Json.field(found, "db_info"), "db_name"),
-                        Json.field(found, "table_info"));
-        return table.ids().contains(id) && !table.name().isEmpty() ? table : null;
+                found == null
+                        ? null
+                        : TableInfo.of(found.dbInfo().dbName().text(), found.tableInfo());
+        return table != null && table.ids().contains(id) && !table.name().isEmpty() ? table : null;
     }
 
-    @Override
     public List<TableInfo> byIds(List<Long> ids) {
-        List<Object> found = new ArrayList<>();
-        items(
-                "/schema?table_ids="
-                        + ids.stream().map(String::valueOf).collect(Collectors.joining(",")),
-                found::add);
+        String list = ids.stream().map(String::valueOf).collect(Collectors.joining(","));
+        List<TidbApi.Table> found =
+                items(TidbApi.DEFINITIONS.query("table_ids=" + list), TidbApi.Table.class);
         // An older TiDB ignores the parameter, and lists its databases.
-        if (found.stream().anyMatch(item -> Json.field(item, "db_name") != null)) {
+        if (found.stream().anyMatch(item -> item.dbName() != null)) {
             return ids.stream().map(this::byId).filter(Objects::nonNull).distinct().toList();
         }
-        return found.stream().map(table -> TableInfo.parse("", table)).toList();
+        return found.stream().map(table -> TableInfo.of("", table)).toList();
     }
 
     @Override
     public TableInfo byName(SqlName name) {
         if (isAddressable(name.database()) && isAddressable(name.table())) {
-            Object found =
-                    document("/schema/" + segment(name.database()) + "/" + segment(name.table()));
-            return found == null ? null : byId(JsonNumbers.unsigned(found, "id"));
+            TidbApi.Listed found =
+                    document(
+                            TidbApi.BY_NAME.at(name.database(), name.table()),
+                            TidbApi.Listed.class);
+            return found == null ? null : byId(found.id());
         }
         return tables(name.database()).stream()
                 .filter(table -> table.name().equalsIgnoreCase(name.table()))
@@ -183,84 +125,67 @@ final class StatusPort implements Schema {
         return !name.isEmpty() && !name.contains("/") && !name.equals(".") && !name.equals("..");
     }
 
-    private static String segment(String name) {
-        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
     /** Returns a response, or {@code null} if TiDB does not know the object. */
-    private Object document(String path) {
-        Object[] document = new Object[1];
-        get(
-                path,
-                body -> {
-                    try (JsonParser parser = JSON.createParser(body)) {
-                        first(parser);
-                        document[0] = value(parser, new int[1]);
-                    }
-                });
-        return document[0];
+    private <T> T document(Route<T> route, Class<T> type) {
+        List<T> found = new ArrayList<>();
+        get(route, parser -> found.add(item(type, parser)));
+        return found.isEmpty() ? null : found.getFirst();
     }
 
-    /** Passes on each item of a response that is a list or a map. */
-    private void items(String path, Consumer<Object> action) {
+    /** Streams the items of a list or a map, and keeps only the fields of their record. */
+    private <T> List<T> items(Route<?> route, Class<T> type) {
+        List<T> found = new ArrayList<>();
         get(
-                path,
-                body -> {
-                    try (JsonParser parser = JSON.createParser(body)) {
-                        first(parser);
-                        while (parser.nextToken() != null) {
-                            if (parser.currentToken() == JsonToken.START_OBJECT) {
-                                Object item = value(parser, new int[1]);
-                                if (Json.field(item, "id") == null) {
-                                    throw new IOException("an item of " + path + " has no id");
-                                }
-                                action.accept(item);
-                            }
+                route,
+                parser -> {
+                    while (parser.nextToken() != null) {
+                        if (parser.hasToken(JsonToken.START_OBJECT)) {
+                            found.add(item(type, parser));
                         }
                     }
                 });
+        return found;
     }
 
-    private static void first(JsonParser parser) throws IOException {
-        if (parser.nextToken() == null) {
-            throw new IOException("the response is empty");
-        }
+    private static <T> T item(Class<T> type, JsonParser parser) throws IOException {
+        return ApiJson.read(
+                type,
+                new JsonParserDelegate(parser) {
+                    private int tokens;
+
+                    @Override
+                    public JsonToken nextToken() throws IOException {
+                        if (++tokens > TOKENS_MAX) {
+                            throw new InvalidJsonException("a table in the response is too large");
+                        }
+                        return super.nextToken();
+                    }
+                });
     }
 
-    private static Object value(JsonParser parser, int[] count) throws IOException {
-        if (++count[0] > VALUES_MAX) {
-            throw new IOException("a table in the response is too large");
-        }
-        if (parser.currentToken() == JsonToken.START_ARRAY) {
-            List<Object> items = new ArrayList<>();
-            while (parser.nextToken() != JsonToken.END_ARRAY) {
-                items.add(value(parser, count));
-            }
-            return items;
-        }
-        if (parser.currentToken() != JsonToken.START_OBJECT) {
-            return Json.value(parser);
-        }
-        Map<String, Object> fields = new HashMap<>();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String name = parser.currentName();
-            parser.nextToken();
-            if (FIELDS.contains(name)) {
-                fields.put(name, value(parser, count));
-            } else {
-                parser.skipChildren();
-            }
-        }
-        return fields;
+    /** Reads a response from its first token on. */
+    private interface ParserReader {
+        void read(JsonParser parser) throws IOException;
     }
 
-    private void get(String path, BodyReader reader) {
+    private void get(Route<?> route, ParserReader json) {
+        BodyReader reader =
+                body -> {
+                    try (JsonParser parser = JSON.createParser(body)) {
+                        if (parser.nextToken() == null) {
+                            throw new IOException("the response is empty");
+                        }
+                        json.read(parser);
+                    } catch (InvalidJsonException e) {
+                        throw new IOException(e.getMessage(), e);
+                    }
+                };
         Response response;
         try {
             response =
                     transport.http(
                             server,
-                            new Request("read the schema", "GET", path, null),
+                            new Request("read the schema", route),
                             reader,
                             timeout.toNanos());
         } catch (IOException e) {

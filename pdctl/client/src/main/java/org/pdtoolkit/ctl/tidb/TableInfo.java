@@ -1,14 +1,11 @@
 package org.pdtoolkit.ctl.tidb;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.api.TidbApi;
 
 /**
  * A TiDB table.
@@ -33,8 +30,7 @@ public record TableInfo(
         boolean view,
         long changedMillis,
         KeyLayout layout) {
-    private static final int TSO_LOGICAL_BITS = 18;
-    private static final int NAME_CHARS_MAX = 256;
+    static final int TSO_LOGICAL_BITS = 18;
 
     /** An index. The keys of a global one have the id of the table, not those of its partitions. */
     public record Index(long id, String name, boolean global) {
@@ -62,93 +58,42 @@ public record TableInfo(
         return named(id, "", "");
     }
 
-    /** Parses a table in the JSON of TiDB's status port. */
-    static TableInfo parse(String database, Object json) {
-        List<Index> indexes = new ArrayList<>();
-        for (Object index : Json.list(json, "index_info")) {
-            boolean clustered = is(index, "is_primary") && is(json, "is_common_handle");
-            if (!clustered && Json.field(index, "vector_index") == null) {
-                indexes.add(
-                        new Index(
-                                JsonNumbers.unsigned(index, "id"),
-                                name(index, "idx_name"),
-                                is(index, "is_global")));
-            }
-        }
+    /** Converts a definition from TiDB's status port or from a bundle. */
+    static TableInfo of(String database, TidbApi.Table table) {
+        List<Index> indexes =
+                table.indexInfo().stream()
+                        .filter(one -> !(one.isPrimary() && table.isCommonHandle()))
+                        .filter(one -> one.vectorIndex() == null && one.idxName() != null)
+                        .map(one -> new Index(one.id(), one.idxName().text(), one.isGlobal()))
+                        .toList();
         // Partitions that a DDL job is adding or dropping have keys too.
         Map<Long, Partition> partitions = new LinkedHashMap<>();
-        for (String list : List.of("definitions", "adding_definitions", "dropping_definitions")) {
-            for (Object one : Json.list(Json.field(json, "partition"), list)) {
-                long id = JsonNumbers.unsigned(one, "id");
-                partitions.putIfAbsent(id, new Partition(id, name(one, "name"), policy(one)));
-            }
-        }
-        Object tiflash = Json.field(json, "tiflash_replica");
+        Stream.ofNullable(table.partition())
+                .flatMap(all ->
+                        Stream.of(
+                                all.definitions(),
+                                all.addingDefinitions(),
+                                all.droppingDefinitions()))
+                .flatMap(List::stream)
+                .map(one -> new Partition(one.id(), one.name().text(), policy(one.policyRefInfo())))
+                .forEach(one -> partitions.putIfAbsent(one.id, one));
+        TidbApi.TiflashReplica tiflash = table.tiflashReplica();
         return new TableInfo(
-                JsonNumbers.unsigned(json, "id"),
+                table.id(),
                 database,
-                name(json, "name"),
-                List.copyOf(indexes),
+                table.name() == null ? "" : table.name().text(),
+                indexes,
                 List.copyOf(partitions.values()),
-                policy(json),
-                JsonNumbers.unsigned(tiflash, "Count"),
-                is(tiflash, "Available"),
-                Json.field(json, "view") != null || Json.field(json, "sequence") != null,
-                JsonNumbers.unsigned(json, "update_timestamp") >>> TSO_LOGICAL_BITS,
-                is(json, "listed_only") ? null : KeyLayout.parse(json));
+                policy(table.policyRefInfo()),
+                tiflash == null ? 0 : tiflash.count(),
+                tiflash != null && tiflash.available(),
+                table.view() != null || table.sequence() != null,
+                table.updateTimestamp() >>> TSO_LOGICAL_BITS,
+                table.listedOnly() ? null : KeyLayout.of(table));
     }
 
-    /** Returns the JSON that {@link #parse} reads. */
-    Map<String, Object> json() {
-        Map<String, Object> json = json(id, "name", name, policy);
-        List<Map<String, Object>> indexList = new ArrayList<>();
-        for (Index index : indexes) {
-            Map<String, Object> one = json(index.id(), "idx_name", index.name(), "");
-            one.put("is_global", index.global());
-            indexList.add(one);
-        }
-        if (isDefined()) {
-            layout.addTo(json, indexList);
-        } else {
-            json.put("listed_only", true);
-        }
-        json.put("update_timestamp", changedMillis << TSO_LOGICAL_BITS);
-        json.put("index_info", indexList);
-        json.put(
-                "partition",
-                Map.of(
-                        "definitions",
-                        partitions.stream()
-                                .map(one -> json(one.id(), "name", one.name(), one.policy()))
-                                .toList()));
-        json.put(
-                "tiflash_replica",
-                new TreeMap<>(Map.of("Count", tiflashReplicas, "Available", tiflashAvailable)));
-        return json;
-    }
-
-    private static Map<String, Object> json(long id, String field, String name, String policy) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", id);
-        json.put(field, Map.of("O", name));
-        if (!policy.isEmpty()) {
-            json.put("policy_ref_info", Map.of("name", Map.of("O", policy)));
-        }
-        return json;
-    }
-
-    /** Returns a name in its original case. MySQL's names have at most 64 characters. */
-    static String name(Object json, String field) {
-        String name = Json.text(Json.field(json, field), "O");
-        return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
-    }
-
-    private static String policy(Object json) {
-        return name(Json.field(json, "policy_ref_info"), "name");
-    }
-
-    static boolean is(Object json, String field) {
-        return Boolean.TRUE.equals(Json.field(json, field));
+    private static String policy(TidbApi.Policy policy) {
+        return policy == null ? "" : policy.name().text();
     }
 
     TableInfo in(String other) {

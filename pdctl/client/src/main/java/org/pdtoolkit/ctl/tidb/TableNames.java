@@ -3,9 +3,7 @@ package org.pdtoolkit.ctl.tidb;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -15,7 +13,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionRun;
@@ -180,23 +177,6 @@ public final class TableNames {
                     return Matcher.quoteReplacement(
                             replacement.isEmpty() ? found.group() : replacement);
                 });
-    }
-
-    /** Returns a copy of a JSON value with {@code start_name} and {@code end_name} for its keys. */
-    public Object annotate(Object json) {
-        if (!(json instanceof Map<?, ?> fields)) {
-            return json instanceof List<?> list ? list.stream().map(this::annotate).toList() : json;
-        }
-        Map<String, Object> copy = new LinkedHashMap<>();
-        fields.forEach((name, value) -> copy.put(name.toString(), annotate(value)));
-        if (fields.get("start_key") instanceof String start
-                && fields.get("end_key") instanceof String end) {
-            copy.put("start_name", key(start));
-            copy.put("end_name", key(end));
-        } else if (fields.containsKey("hot_degree")) {
-            copy.put("start_name", startOfRegion(Json.text(json, "region_id")));
-        }
-        return copy;
     }
 
     /**

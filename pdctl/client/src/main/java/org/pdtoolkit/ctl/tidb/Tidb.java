@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -145,11 +147,9 @@ public final class Tidb {
 
     /** Returns the region in which a table id begins, and the next region. */
     public List<Region> regionsFrom(long id) {
-        String path =
-                "/pd/api/v1/regions/key?key="
-                        + Keys.urlEncode(TableKeys.table(id).start().toArray())
-                        + "&limit=2";
-        return RegionScan.list(new PdClient(connection).get("get the regions", path).body());
+        String key = Keys.urlEncode(TableKeys.table(id).start().toArray());
+        Route<?> route = RegionApi.SCAN.query("key=" + key + "&limit=2");
+        return RegionScan.list(new PdClient(connection).call("get the regions", route).body());
     }
 
     String noteFor(CtlException failure) {

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.ctl.client.Connection;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 
 /** Reads the TiDB servers that have registered in PD's etcd. */
 public final class TidbServers {
@@ -24,22 +23,22 @@ public final class TidbServers {
      * keeps its record, but loses the leased key beside it.
      */
     public static List<String> statusAddresses(Connection connection) {
-        Map<String, Object> records = ComponentRecords.read(connection, TOPOLOGY);
+        Map<String, GcApi.Component> records = ComponentRecords.read(connection, TOPOLOGY);
         List<String> addresses = new ArrayList<>();
         records.forEach((key, value) -> {
             if (key.endsWith(INFO)
                     && records.containsKey(
                             key.substring(0, key.length() - INFO.length()) + ALIVE)) {
-                address(value, "status_port").ifPresent(addresses::add);
+                address(value.ip(), value.statusPort()).ifPresent(addresses::add);
             }
         });
         return addresses;
     }
 
-    /** Parses a record. Any client can write one, so only a plain host and port are accepted. */
-    static Optional<String> address(Object info, String portField) {
-        String host = Json.text(info, "ip");
-        long port = JsonNumbers.unsigned(info, portField);
+    /**
+     * Joins an address. Any client can write a record, so only a plain host and port are accepted.
+     */
+    static Optional<String> address(String host, long port) {
         if (!HOST.matcher(host).matches() || port < 1 || port > 0xffff) {
             return Optional.empty();
         }

@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
+import org.pdtoolkit.ctl.render.KeyAnnotations;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.Yaml;
 import org.pdtoolkit.ctl.text.Words;
@@ -96,7 +97,7 @@ record RegionPrinter(Invocation call, RegionView view) {
 
     private Object tree(String json) {
         return call.flag(GlobalOptions.NAMES) && call.names().isOn()
-                ? call.names().annotate(Json.parse(json))
+                ? KeyAnnotations.add(Json.parse(json), call.names())
                 : Json.parse(json);
     }
 

@@ -1,16 +1,8 @@
 package org.pdtoolkit.pdapi.http.gc;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.regex.Pattern;
 import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
@@ -34,11 +26,6 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * <p>Thread-safe and non-blocking.
  */
 public final class ComponentEndpoints implements HttpEndpoints {
-
-    private static final Pattern PLAIN = Pattern.compile("[\\w.:-]{1,253}");
-    private static final List<String> FIELDS =
-            List.of("ip", "status_port", "listening_port", "state", "checkpoint-ts");
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final ReplicatedKv kv;
     private final Executor readers;
@@ -64,51 +51,14 @@ public final class ComponentEndpoints implements HttpEndpoints {
                                     + " /tidb/cdc/ or /tidb/br-stream/info/"));
         }
         return kv.range(Op.Range.of(KeyRange.prefix(Bytes.utf8(prefix))).asSerializable())
-                .thenApplyAsync(
-                        found ->
-                                HttpResponses.json(json -> {
-                                    json.writeStartArray();
-                                    for (KeyValue pair : found.pairs()) {
-                                        write(json, pair.key().toUtf8(), pair.value());
-                                    }
-                                    json.writeEndArray();
-                                }),
-                        readers)
+                .thenApplyAsync(found -> HttpResponses.ok(components(found.pairs())), readers)
                 .exceptionally(FailureReplies::failed);
     }
 
-    private static void write(JsonGenerator json, String path, Bytes value) throws IOException {
-        if (KeyPath.TICDC_INTERNAL.matcher(path).lookingAt()) {
-            return;
-        }
-        json.writeStartObject();
-        json.writeStringField("path", path);
-        if (path.contains("/minstartts/") && value.toUtf8().matches("[1-9]\\d{0,17}")) {
-            json.writeNumberField("start_ts", Long.parseLong(value.toUtf8()));
-        }
-        for (Map.Entry<String, Object> field : fields(value).entrySet()) {
-            json.writeObjectField(field.getKey(), field.getValue());
-        }
-        json.writeEndObject();
-    }
-
-    /** Returns the known top-level fields of a record; none if it is not a JSON object. */
-    private static Map<String, Object> fields(Bytes value) {
-        Map<String, Object> fields = new TreeMap<>();
-        try (JsonParser parser = JSON.createParser(value.toArray())) {
-            parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                JsonToken token = parser.nextToken();
-                if (FIELDS.contains(name) && PLAIN.matcher(parser.getText()).matches()) {
-                    fields.put(
-                            name, token.isNumeric() ? parser.getNumberValue() : parser.getText());
-                }
-                parser.skipChildren();
-            }
-            return fields;
-        } catch (IOException notJson) {
-            return Map.of();
-        }
+    private static List<GcApi.Component> components(List<KeyValue> pairs) {
+        return pairs.stream()
+                .filter(pair -> !KeyPath.TICDC_INTERNAL.matcher(pair.key().toUtf8()).lookingAt())
+                .map(pair -> GcApi.Component.parse(pair.key().toUtf8(), pair.value().toUtf8()))
+                .toList();
     }
 }
