@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.MemberApi.Members;
@@ -89,18 +88,16 @@ public final class ContextCommand {
     private static void list(Invocation call) {
         ConfigFile config = ConfigFile.read(call.session().console());
         String current = call.session().settings().context().name();
-        List<Map<String, Object>> contexts = new ArrayList<>();
+        List<Context> contexts = new ArrayList<>();
         for (String name : config.contexts()) {
-            Map<String, Object> context = new LinkedHashMap<>();
-            context.put("name", name);
-            context.put("current", name.equals(current));
-            context.put("production", config.text(name, "production").equals("true"));
-            context.put("pd", config.text(name, "pd"));
-            context.put(
-                    "confirm",
-                    config.text(name, "confirm").equals("always") ? "always" : "terminal");
-            context.put("user", config.text(name, "user"));
-            contexts.add(context);
+            contexts.add(
+                    new Context(
+                            name,
+                            name.equals(current),
+                            config.text(name, "production").equals("true"),
+                            config.text(name, "pd"),
+                            config.text(name, "confirm").equals("always") ? "always" : "terminal",
+                            config.text(name, "user")));
         }
         EnvironmentOverrides.report(call.session().console(), config, null);
         call.show(new ContextView(contexts));
@@ -262,21 +259,30 @@ public final class ContextCommand {
         }
     }
 
-    private record ContextView(List<Map<String, Object>> tree) implements TableView {
+    private record Context(
+            String name,
+            boolean current,
+            boolean production,
+            String pd,
+            String confirm,
+            String user) {
+        List<String> row() {
+            return List.of(
+                    name, current ? "current" : "", production ? "production" : "", confirm, pd);
+        }
+    }
+
+    private record ContextView(List<Context> contexts) implements TableView {
+        @Override
+        public Object tree() {
+            return Json.tree(contexts);
+        }
 
         @Override
         public Table table() {
-            List<List<String>> rows = new ArrayList<>();
-            for (Map<String, Object> context : tree) {
-                rows.add(
-                        List.of(
-                                context.get("name").toString(),
-                                context.get("current").equals(true) ? "current" : "",
-                                context.get("production").equals(true) ? "production" : "",
-                                context.get("confirm").toString(),
-                                context.get("pd").toString()));
-            }
-            return new Table(List.of("NAME", "USE", "KIND", "CONFIRM", "PD"), rows);
+            return new Table(
+                    List.of("NAME", "USE", "KIND", "CONFIRM", "PD"),
+                    contexts.stream().map(Context::row).toList());
         }
     }
 }

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.kv;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -78,7 +79,11 @@ final class ProtoSchema {
             tree.put(field.name(), values);
         } else if (field.label().equals("map")) {
             Map<String, Object> map = new LinkedHashMap<>();
-            values.forEach(entry -> map.put(Json.text(entry, "key"), Json.field(entry, "value")));
+            for (Object entry : values) {
+                // Protobuf encodes an entry as a message with the key first, then the value.
+                List<?> pair = new ArrayList<>(((Map<?, ?>) entry).values());
+                map.put(pair.get(0).toString(), pair.get(1));
+            }
             tree.put(field.name(), map);
         } else if (!values.isEmpty()) {
             tree.put(field.name(), values.getLast());
