@@ -20,10 +20,11 @@ public final class AdminApi {
             Route.of("DELETE", V1 + "admin/invalid-record");
     public static final Route<Object> THREADS = Route.of("GET", V1 + "debug/threads");
 
-/** Only pd-server serves this route. */
-public static final Route<Object> GOROUTINES = Route.of("GET", V1 + "debug/pprof/goroutine");
+    /** Only pd-server serves this route. */
+    public static final Route<Object> GOROUTINES = Route.of("GET", V1 + "debug/pprof/goroutine");
 
-public static final Route<Options> OPTIONS = Route.of("GET", V1 + "debug/options").returning(Options.class);
+    public static final Route<Options> OPTIONS =
+            Route.of("GET", V1 + "debug/options").returning(Options.class);
     public static final Route<Object> OPENAPI = Route.of("GET", V1 + "openapi.json");
     public static final Route<Object> SWAGGER = Route.of("GET", "/swagger/doc.json");
     public static final Route<Marker> MARKER =

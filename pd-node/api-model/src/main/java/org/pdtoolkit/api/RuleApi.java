@@ -150,54 +150,6 @@ public final class RuleApi {
         }
     }
 
-    /**
-     * A rule in a request, where any field may be absent and the server validates the values.
-     *
-     * @param action in a batch, {@code add} or {@code del}
-     */
-    public record RuleEdit(
-            @Omitted String action,
-            @Omitted boolean deleteByIdPrefix,
-            @Omitted String groupId,
-            @Omitted String id,
-            @Omitted long index,
-            @Omitted boolean override,
-            @Omitted String startKey,
-            @Omitted String endKey,
-            @Omitted String role,
-            @Omitted boolean isWitness,
-            @Omitted long count,
-            @Omitted List<Constraint> labelConstraints,
-            @Omitted List<String> locationLabels,
-            @Omitted String isolationLevel) {
-        /** Returns the rule in the scheduler's type. {@code group} applies if it names none. */
-        public RuleInput input(String group) {
-            return new PlacementRule(
-                            groupId.isEmpty() ? group : groupId,
-                            id,
-                            index,
-                            override,
-                            startKey,
-                            endKey,
-                            role,
-                            isWitness,
-                            count,
-                            labelConstraints,
-                            locationLabels,
-                            isolationLevel,
-                            0,
-                            0)
-                    .input();
-        }
-    }
-
-    /** A rule group with its rules in a request, where any field may be absent. */
-    public record BundleEdit(
-            @Omitted String groupId,
-            @Omitted long groupIndex,
-            @Omitted boolean groupOverride,
-            @Omitted List<RuleEdit> rules) {}
-
     /** A condition on the labels of the stores that may hold a rule's peers. */
     public record Constraint(
             @Omitted String key, @Omitted String op, @Omitted List<String> values) {}

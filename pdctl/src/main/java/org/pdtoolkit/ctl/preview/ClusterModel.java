@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -71,10 +70,7 @@ public final class ClusterModel {
         settings(values);
         set(Setting.CLUSTER_VERSION, this.config.clusterVersion());
         List<String> rejecting =
-                Objects.requireNonNullElse(
-                                this.config.labelProperty().get("reject-leader"),
-                                List.<StoreApi.Label>of())
-                        .stream()
+                this.config.rejectingLabels().stream()
                         .map(one -> one.key() + "=" + one.value())
                         .toList();
         cluster.settings(cluster.settings().with(Setting.REJECT_LEADER_LABELS, rejecting));
@@ -97,7 +93,7 @@ public final class ClusterModel {
 
     private void addStore(StoreStatus status, StoreApi.Limit limit) {
         Store store = new Store(status.info());
-        store.weights(status.figure("leader_weight", 1), status.figure("region_weight", 1));
+        store.weights(status.status().leaderWeight(), status.status().regionWeight());
         cluster.stores().put(store);
         if (limit != null) {
             LIMITS.forEach(
@@ -244,6 +240,6 @@ public final class ClusterModel {
     }
 
     private Rule checked(String bundle, RuleEdit rule) {
-        return rule.input(bundle).check(bundle, cluster.settings(), cluster.stores());
+        return rule.rule(bundle).input().check(bundle, cluster.settings(), cluster.stores());
     }
 }

@@ -19,7 +19,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
@@ -86,7 +85,7 @@ final class LocalForecast {
         this.client = client;
         this.progress = progress;
         stores = StoreLiveness.read(client);
-        config = Json.parse(client.call("get the configuration", ConfigApi.ALL).body());
+        config = client.get("get the configuration", ConfigApi.ALL.raw());
         ConfigApi.Config known = Json.convert(ConfigApi.Config.class, config);
         bundles =
                 known.replication().enablePlacementRules()
@@ -210,11 +209,11 @@ final class LocalForecast {
                     store.id(),
                     new ClusterStatus.StoreStatus(
                             StoreStats.ofSpace(
-                                    store.bytes("capacity"),
-                                    store.bytes("available"),
-                                    store.bytes("used_size")),
+                                    StoreStatus.bytes(store.status().capacity()),
+                                    StoreStatus.bytes(store.status().available()),
+                                    StoreStatus.bytes(store.status().usedSize())),
                             (int) store.regionCount(),
-                            (long) store.figure("region_size", 0),
+                            store.status().regionSize(),
                             facts.build()));
         }
         Checker checker = Checker.repairer(model.cluster);

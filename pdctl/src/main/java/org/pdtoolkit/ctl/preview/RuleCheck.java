@@ -1,20 +1,14 @@
 package org.pdtoolkit.ctl.preview;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.schedule.query.PlacementCheck;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -38,7 +32,7 @@ public final class RuleCheck {
 
     /** Reads the rules of the key ranges that are wanted. */
     public RuleCheck(PdClient client, StoreLiveness stores, Predicate<KeySpan> wanted) {
-        Object config = Json.parse(client.call("get the configuration", ConfigApi.ALL).body());
+        Object config = client.get("get the configuration", ConfigApi.ALL.raw());
         model = new ClusterModel(stores, config, () -> bundles(client, wanted), Map.of());
         rules = model.cluster.effectiveRules();
     }
@@ -56,16 +50,16 @@ public final class RuleCheck {
                 RuleApi.BUNDLES,
                 body -> {
                     bundles.clear();
-                    try (JsonParser parser = new JsonFactory().createParser(body)) {
-                        parser.nextToken();
-                        while (parser.nextToken() == JsonToken.START_OBJECT) {
-                            RuleApi.Bundle bundle = ApiJson.read(RuleApi.Bundle.class, parser);
-                            if (bundle.rules().stream()
-                                    .anyMatch(one -> wanted.test(one.input().stored().span()))) {
-                                bundles.add(bundle);
-                            }
-                        }
-                    }
+                    RuleApi.forEachBundle(
+                            body,
+                            group -> true,
+                            bundle -> {
+                                if (bundle.rules().stream()
+                                        .anyMatch(
+                                                one -> wanted.test(one.input().stored().span()))) {
+                                    bundles.add(bundle);
+                                }
+                            });
                 });
         return bundles;
     }

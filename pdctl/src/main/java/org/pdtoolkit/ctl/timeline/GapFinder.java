@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.api.HistoryApi.Covered;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -38,7 +35,7 @@ final class GapFinder {
                     + " off or is lost";
 
     private final List<? extends MemberRead<? extends Covered>> reads;
-    private final List<ElectionRecord> elections;
+    private final List<Election> elections;
 
     /**
      * Creates a finder.
@@ -46,7 +43,7 @@ final class GapFinder {
      * @param reads each member's response
      * @param elections oldest first; empty if unknown
      */
-    GapFinder(List<? extends MemberRead<? extends Covered>> reads, List<ElectionRecord> elections) {
+    GapFinder(List<? extends MemberRead<? extends Covered>> reads, List<Election> elections) {
         this.reads = reads;
         this.elections = elections;
     }

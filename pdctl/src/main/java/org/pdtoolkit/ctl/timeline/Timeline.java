@@ -19,17 +19,15 @@ import org.pdtoolkit.api.HistoryApi.Covered;
 import org.pdtoolkit.api.HistoryApi.EventPage;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.api.RaftApi.Election;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -260,7 +258,8 @@ public final class Timeline {
         if (elections == null) {
             elections = new ArrayList<>();
             try {
-elections.addAll(freshest().getLocal("get the elections", RaftApi.ELECTIONS).reversed());
+                elections.addAll(
+                        freshest().getLocal("get the elections", RaftApi.ELECTIONS).reversed());
             } catch (CtlException e) {
                 Cancellation.check();
                 electionsFailure = e;
@@ -333,11 +332,8 @@ elections.addAll(freshest().getLocal("get the elections", RaftApi.ELECTIONS).rev
     }
 
     private List<Entry> audit(int limit) {
-        Request request =
-                new Request(
-                        "get the audit records",
-                        AuditApi.RECORDS.query("serializable=true&limit=" + limit));
-        return AuditEvents.entries(Json.parse(freshest().call(request.local()).body()));
+        Route<?> route = AuditApi.RECORDS.query("serializable=true&limit=" + limit);
+        return AuditEvents.entries(freshest().getLocal("get the audit records", route.raw()));
     }
 
     /** Returns the part of a period that precedes the oldest of the audit records. */

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * @param member the member that recorded the event
  * @param regions the ids of the regions involved, the main one first
  * @param stores the ids of the stores involved, the main one first
- * @param fields details that depend on the kind, as {@link Json} values or records
+ * @param fields details that depend on the kind, as {@link Json} values
  * @param count 0 for a single event; for a summary, the number of events that it replaces
  */
 public record TimelineEvent(

@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -235,8 +234,8 @@ public final class TimelinePrinter {
             tree.put("regions", regions);
             tree.put("stores", stores);
             tree.put("count", Math.max(1, event.count()));
-tree.put("ranges", event.ranges().stream().map(EventView::range).toList());
-tree.put("details", Json.tree(event.fields()));
+            tree.put("ranges", event.ranges().stream().map(EventView::range).toList());
+            tree.put("details", event.fields());
             return tree;
         }
 

@@ -13,17 +13,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 
 /** Tests what a gap of a minute in the leader's record is attributed to. */
 class LeaderGapsTest {
     private static Election election(long millis, long detectionMillis) {
-        return Election.parse(
-                Json.parse(
-                        "{\"time\":\"%s\",\"leader\":\"pd1\",\"detection_ms\":%d}"
-                                .formatted(Instant.ofEpochMilli(millis), detectionMillis)));
+        return new Election(
+                Instant.ofEpochMilli(millis),
+                1,
+                "pd1",
+                "",
+                "",
+                0,
+                0,
+                0,
+                detectionMillis,
+                0,
+                List.of());
     }
 
     @ParameterizedTest
@@ -44,7 +51,7 @@ class LeaderGapsTest {
                                 new HistoryApi.Period(1_000, 9_999),
                                 new HistoryApi.Period(70_000, 99_999)),
                         List.of());
-        List<ElectionRecord> elections = new ArrayList<>(List.of(election(1_000, 0)));
+        List<Election> elections = new ArrayList<>(List.of(election(1_000, 0)));
         if (detectionMillis != null) {
             elections.add(election(70_010, detectionMillis));
         }

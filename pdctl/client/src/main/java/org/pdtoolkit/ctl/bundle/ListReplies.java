@@ -17,6 +17,7 @@ import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.api.StoreApi.Store;
 import org.pdtoolkit.api.StoreApi.StoreMeta;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.StoreStatus;
 
 /**
  * Computes the responses that are a part of a recorded list, such as one store. An item is selected
@@ -32,7 +33,7 @@ final class ListReplies {
     /** Returns the recorded list that determines the response, or {@code null}. */
     Recording source(Query query) {
         if (query.is(StoreApi.STORES, StoreApi.IN_STATE, StoreApi.WITH_LABEL, StoreApi.STORE)) {
-            return recordings.find(StoreApi.STORES.query("state=0&state=1&state=2"));
+            return recordings.find(StoreStatus.ALL);
         } else if (query.is(AuditApi.RECORDS)) {
             // A member without a quorum may lag behind the others.
             return recordings.ofRoute(AuditApi.RECORDS).stream()

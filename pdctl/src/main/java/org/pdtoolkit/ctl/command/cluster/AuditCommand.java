@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.timeline.AuditEvents;
 
@@ -66,7 +65,7 @@ public final class AuditCommand {
 
     private static String fetch(Invocation call, String query) {
         return ApiCommands.getPdNodeOnly(
-                call, "audit records", AuditApi.RECORDS.query("limit=" + query).path());
+                call, "audit records", AuditApi.RECORDS.query("limit=" + query));
     }
 
     /** Like {@link #fetch}, but without a quorum returns the records that one member has. */
@@ -80,9 +79,7 @@ public final class AuditCommand {
             try {
                 Route<?> route = AuditApi.RECORDS.query("limit=" + query + "&serializable=true");
                 String body =
-                        call.failFastClient()
-                                .call(new Request("get the audit records", route).local())
-                                .body();
+                        call.failFastClient().callLocal("get the audit records", route).body();
                 call.note("there is no PD leader, so the newest records may be missing");
                 return body + "\n";
             } catch (CtlException e) {

@@ -15,13 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.api.SchedulingApi;
-import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode.BundleUse;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -208,7 +209,7 @@ final class ClusterCollector {
         }
         leader = patient.withEndpoints(endpoints);
         try {
-            new PdClient(given.withEndpoints(endpoints)).get("get the leader", Members.PATH);
+            new PdClient(given.withEndpoints(endpoints)).call("get the leader", MemberApi.MEMBERS);
         } catch (CtlException e) {
             Cancellation.check();
             leaderFailure = e.getMessage();
@@ -360,22 +361,18 @@ final class ClusterCollector {
         public void read(InputStream body) throws IOException {
             regions = 0;
             endKey = "";
-            Spool.Output output = contents.spool().create();
-            JsonStrings.copy(
-                    body,
-                    output,
-                    (path, value) -> {
-                        if (path.size() == 2 && path.get(1).equals("end_key")) {
-                            regions++;
-                            endKey = value;
-                            long table = TableKeys.idOf(Bytes.wrap(HexFormat.of().parseHex(value)));
-                            if (table != TableKeys.NO_TABLE) {
-                                tableIds.add(table);
-                            }
+            data = contents.spool().store(body, Long.MAX_VALUE);
+            RegionApi.stream(
+                    data.open(),
+                    in -> {
+                        regions++;
+                        endKey = ApiJson.read(RuleApi.Range.class, in).endKey();
+                        long table = TableKeys.idOf(Bytes.wrap(HexFormat.of().parseHex(endKey)));
+                        if (table != TableKeys.NO_TABLE) {
+                            tableIds.add(table);
                         }
-                        return value;
+                        return true;
                     });
-            data = output.finish();
         }
     }
 }

@@ -12,6 +12,7 @@ import org.pdtoolkit.api.RaftApi.FailingCalls;
 import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.PeerLinks;
 
 /**
  * Checks that the URLs in the member list are those that the members are configured with. A wrong

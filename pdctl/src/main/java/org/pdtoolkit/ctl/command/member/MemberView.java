@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;

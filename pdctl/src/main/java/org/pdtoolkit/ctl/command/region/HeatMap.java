@@ -137,7 +137,7 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
         return kind + " from " + gap.period().text(zone) + ": " + gap.reason() + ".";
     }
 
-    /** The JSON output. Only the rows are a top-level list, so that CSV has a line each. */
+    /** The JSON output. Only the rows are a top-level list, so that JSONL has a line each. */
     private record Output(String by, TimeAxis time, List<OutputRow> rows) {}
 
     private record TimeAxis(
@@ -150,7 +150,7 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
     private record MissingPeriod(String since, String until, String reason) {}
 
     /** A row of the JSON output, with null for a cell without data. */
-    record OutputRow(
+    private record OutputRow(
             String startKey,
             String endKey,
             String label,

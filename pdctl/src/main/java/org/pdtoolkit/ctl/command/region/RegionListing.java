@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;

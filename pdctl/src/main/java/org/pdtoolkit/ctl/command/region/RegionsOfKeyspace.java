@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.HexFormat;
 import java.util.List;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Ids;
