@@ -302,11 +302,11 @@ public final class Outages {
         return OperatorSteps.facts(
                         health(leaving(notCounting)),
                         client.get("get the operators", SchedulingApi.OPERATORS))
-                .with(ReplicationStatus.read(client).mode(), () -> rules());
+                .with(ReplicationStatus.read(client).mode(), () -> rules(client));
     }
 
     /** Returns all rules. While placement rules are off, one rule stands for max-replicas. */
-    private List<Rule> rules() {
+    public static List<Rule> rules(PdClient client) {
         ConfigApi.Replication settings =
                 client.get("get the replication settings", ConfigApi.REPLICATION);
         return settings.enablePlacementRules()

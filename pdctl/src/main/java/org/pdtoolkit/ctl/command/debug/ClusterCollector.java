@@ -209,7 +209,7 @@ final class ClusterCollector {
         }
         leader = patient.withEndpoints(endpoints);
         try {
-            new PdClient(given.withEndpoints(endpoints)).call("get the leader", MemberApi.MEMBERS);
+            new PdClient(given.withEndpoints(endpoints)).members();
         } catch (CtlException e) {
             Cancellation.check();
             leaderFailure = e.getMessage();

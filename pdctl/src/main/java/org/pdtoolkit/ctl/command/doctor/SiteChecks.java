@@ -5,6 +5,7 @@ import java.util.LongSummaryStatistics;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.model.StoreLiveness;
@@ -32,7 +33,7 @@ record SiteChecks(
                 SiteLayout.problems(
                         mode,
                         stores.stores().values().stream().map(StoreStatus::info).toList(),
-                        RuleJson.read(cluster.client()));
+                        Outages.rules(cluster.client()));
         for (String problem : problems) {
             report.warning(
                     CHECK,

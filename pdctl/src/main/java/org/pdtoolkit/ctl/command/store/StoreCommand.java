@@ -96,7 +96,9 @@ public final class StoreCommand {
                             call.client()
                                     .call("get the stores", StoreApi.STORES.query(states(call)))
                                     .body());
-            call.show(new StoreView(body, Set.of("state", "node_state")).withMaintenance(call));
+            call.show(
+                    new StoreView(body, false, Set.of("state", "node_state"))
+                            .withMaintenance(call));
             StoreApi.Stores list = Json.read(StoreApi.STORES, body);
             RefusedStore.list(list).forEach(store -> call.note(store.finding()));
             UnregisteredStores unregistered = UnregisteredStores.of(list);
@@ -111,7 +113,7 @@ public final class StoreCommand {
                     call.client()
                             .call("get the store", StoreApi.STORE.at(id(arguments.get(0))))
                             .body();
-            call.show(new StoreView(body, Set.of("state")).withMaintenance(call));
+            call.show(new StoreView(body, true, Set.of("state")).withMaintenance(call));
         }
     }
 
@@ -155,7 +157,8 @@ public final class StoreCommand {
      * JSON format prints PD's response with no fields removed.
      */
     static View listed(String body) {
-        return new TabularResponse(body + "\n", tree -> new StoreView(body, Set.of()).table());
+        return new TabularResponse(
+                body + "\n", tree -> new StoreView(body, false, Set.of()).table());
     }
 
     private static CommandNode delete() {

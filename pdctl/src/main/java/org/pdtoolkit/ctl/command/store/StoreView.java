@@ -22,13 +22,14 @@ import org.pdtoolkit.ctl.text.Sizes;
  * Shows stores as JSON or as a table with one row per store. As in pd-ctl, the JSON omits the
  * numeric state fields, because {@code state_name} already shows the state.
  *
+ * @param single whether the body is one store instead of a list
  * @param hidden the store fields to omit
  * @param inMaintenance reads the stores in maintenance, which only the table shows
  */
-record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintenance)
+record StoreView(String body, boolean single, Set<String> hidden, Supplier<Set<Long>> inMaintenance)
         implements TableView {
-    StoreView(String body, Set<String> hidden) {
-        this(body, hidden, Set::of);
+    StoreView(String body, boolean single, Set<String> hidden) {
+        this(body, single, hidden, Set::of);
     }
 
     /** Returns a view whose table marks the stores in maintenance. */
