@@ -20,11 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.HistoryApi.EventPage;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.bundle.Bundle;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Settings;
@@ -204,16 +208,24 @@ class BundleCommandsTest {
         assertOutcome(3, "store 9 not found", run(bundle, "store 9"));
     }
 
+    private static EventPage page(String next, long... times) {
+        List<HistoryApi.Event> events =
+                LongStream.of(times)
+                        .mapToObj(time ->
+                                new HistoryApi.Event(
+                                        time, "pd1", "store", "", 0, List.of(), List.of(),
+                                        List.of(), Map.of()))
+                        .toList();
+        return new EventPage("pd1", 50, events, next, List.of(), List.of());
+    }
+
     @Test
     void aPartOfAHistoryEndsInAGap() throws IOException {
         String page = API + "history/events?order=desc";
         Path file =
                 new TestBundle(url, false)
-                        .on(
-                                page + "&limit=2",
-                                200,
-                                "{'events':[{'time':40},{'time':30}],'next':'a'}")
-                        .on(page + "&limit=2&after=a", 200, "{'events':[{'time':20}],'next':'b'}")
+                        .on(page + "&limit=2", 200, Json.compact(page("a", 40, 30)))
+                        .on(page + "&limit=2&after=a", 200, Json.compact(page("b", 20)))
                         .save(directory);
         PdClient client =
                 new PdClient(
@@ -222,13 +234,12 @@ class BundleCommandsTest {
                                 .withEndpoints(Endpoint.parseList(url))
                                 .withTransport(Bundle.open(file.toString())));
 
-        assertEquals(
-                "{\"events\":[{\"time\":40}],\"next\":\"\"}",
-                client.get("get", page + "&since=35").body());
-        assertEquals("a", Json.text(Json.parse(client.get("get", page).body()), "next"));
-        Object last = Json.parse(client.get("get", page + "&since=5&after=a").body());
-        assertEquals("", Json.text(last, "next"));
-        assertEquals("20", Json.text(Json.list(last, "gaps").get(0), "until"));
+        Route<EventPage> route = HistoryApi.EVENTS.query("order=desc");
+        assertEquals(page("", 40), client.get("get", route.query("since=35")));
+        assertEquals("a", client.get("get", route).next());
+        EventPage last = client.get("get", route.query("since=5&after=a"));
+        assertEquals("", last.next());
+        assertEquals(20, last.gaps().getFirst().until());
     }
 
     @Test

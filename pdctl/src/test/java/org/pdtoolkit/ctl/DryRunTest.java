@@ -50,7 +50,7 @@ class DryRunTest {
                 "GET /pd/api/v1/dry-run",
                 200,
 """
-{"checked": true, "status": 200, "forecast": null,
+{"checked": true, "status": 200, "response": "", "forecast": null,
  "warnings": ["too few"], "unchecked": ["luck"],
  "changes": [{"name": "store 4", "before": {"state": "Up", "zone": "z"},
               "after": {"state": "Offline", "zone": "z"}}],

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.schedule.forecast.Outcome;
 
 /** Tests how pdctl prints the code and hint that pd-node sends with an error. */
 class ErrorCodesTest {
@@ -85,7 +87,7 @@ class ErrorCodesTest {
 
     @Test
     void aDryRunFailsWithTheCodeOfTheRealRequest() {
-        Map<String, Object> report = Map.of("checked", true, "status", 404, "response", MISSING);
+        DryRunApi.Report report = DryRunApi.Report.of(404, MISSING, List.of(), Outcome.NONE);
         pd.on("GET /pd/api/v1/dry-run", 200, Json.compact(report));
         send("PD-1905", "ask the server");
 

@@ -70,8 +70,10 @@ class HotMapTest {
                         API + "members/elections",
                         200,
                         """
-                        [{"time":"2025-03-01T03:30:00Z","leader":"pd2","previous_leader":"pd1"},
-                         {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":""}]\
+                        [{"time":"2025-03-01T03:30:00Z","leader":"pd2","previous_leader":"pd1",
+                        "term":2,"cause":"gone","leaderless_ms":0,"claim_ms":0,"prepare_ms":0},
+                         {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":"",
+                        "term":1,"cause":"","leaderless_ms":0,"claim_ms":0,"prepare_ms":0}]\
                         """);
     }
 
@@ -342,16 +344,19 @@ class HotMapTest {
             quoteCharacter = '~',
             value = {
                 "[]|expected an object",
-                "{'keys':['zz']}|hexadecimal",
-                "{'keys':[''],'samples':[{'ranges':[[0,1]]}]}|fewer than five fields",
-                "{'keys':[''],'samples':[{'ranges':[[1,1,0,0,1]]}]}|not listed",
-                "{'keys':[''],'samples':[{'ranges':[[0,1,0,0,1],[0,1,0,0,1]]}]}|key order",
-                "{'keys':[''],'samples':[{'since':2,'until':1}]}|invalid period",
+                "{'keys':['']}|the field 'samples' is missing",
+                "{'keys':['zz'],'samples':[]}|hexadecimal",
+                "{'keys':[''],'samples':[{'since':1,'until':2,'ranges':[[0,1]]}]}|fewer than five fields",
+                "{'keys':[''],'samples':[{'since':1,'until':2,'ranges':[[1,1,0,0,1]]}]}|not listed",
+                "{'keys':[''],'samples':[{'since':1,'until':2,"
+                        + "'ranges':[[0,1,0,0,1],[0,1,0,0,1]]}]}|key order",
+                "{'keys':[''],'samples':[{'since':2,'until':1,'ranges':[]}]}|invalid period",
                 "{'keys':[''|end-of-input"
             })
     void aMalformedResponseIsAnError(String body, String problem) {
         members(pd2, pd2.url());
-        pd2.on(HEAT, 200, body.replace('\'', '"'));
+        String head = "{'member':'pd2','now':1,'periods':[],'gaps':[],'keys'";
+        pd2.on(HEAT, 200, body.replace("{'keys'", head).replace('\'', '"'));
         Cli cli = run(HOUR);
         assertEquals(1, cli.exit(), cli.err());
         assertTrue(cli.err().contains("is malformed") && cli.err().contains(problem), cli.err());
@@ -365,6 +370,8 @@ class HotMapTest {
                 200,
                 """
                 {"history_hot_region":[{"update_time":%d,"hot_region_type":"write",
+                "region_id":2,"peer_id":3,"store_id":1,"is_leader":true,"is_learner":false,
+                "hot_degree":4,"key_rate":0,"query_rate":0,
                  "flow_bytes":%d,"start_key":"%s","end_key":"%s"}]}\
                 """
                         .formatted(minute(52), HOT, hex("t45"), hex("t46")));

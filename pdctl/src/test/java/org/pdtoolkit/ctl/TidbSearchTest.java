@@ -22,7 +22,7 @@ import org.pdtoolkit.schedule.region.EncodedKey;
 /** How pdctl finds a TiDB, and how little it trusts the address. */
 class TidbSearchTest {
     private static final String TABLE =
-            "{\"db_info\":{\"db_name\":{\"O\":\"shop\"}},"
+            "{\"db_info\":{\"id\":2,\"db_name\":{\"O\":\"shop\"}},"
                     + "\"table_info\":{\"id\":45,\"name\":{\"O\":\"orders\"}}}";
 
     private final EtcdServer pd = new EtcdServer();

@@ -65,8 +65,9 @@ class TimelineTest {
         String elections =
                 """
                 [{"time":"2025-03-01T03:30:00Z","leader":"pd2","previous_leader":"pd1",
-                  "cause":"gone","leaderless_ms":400,"claim_ms":15,"prepare_ms":5},
-                 {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":""}]\
+                  "term":2,"cause":"gone","leaderless_ms":400,"claim_ms":15,"prepare_ms":5},
+                 {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":"",
+                "term":1,"cause":"","leaderless_ms":0,"claim_ms":0,"prepare_ms":0}]\
                 """;
         String audit =
                 """
@@ -104,7 +105,7 @@ class TimelineTest {
         }
         return """
         {"time":%d,"kind":"%s","text":"%s","store_ids":[%d],"region_ids":%s,"ranges":%s,
-         "fields":{"status":"finished","duration_ms":"30"}}\
+         "count":0,"fields":{"status":"finished","duration_ms":"30"}}\
         """
                 .formatted(minute(minute), kind, text, store, ids, keys);
     }
@@ -250,7 +251,8 @@ class TimelineTest {
                     Stream.of(tidb.id("orders"), tidb.id("visits"), 9_001L, 9_002L)
                             .map(TableKeys::table)
                             .map(span ->
-                                    "{\"start_key\":\"%s\",\"end_key\":\"%s\"}"
+                                    ("{\"region_id\":2,\"start_key\":\"%s\","
+                                                    + "\"end_key\":\"%s\"}")
                                             .formatted(
                                                     RegionScan.hex(span.start()),
                                                     RegionScan.hex(span.end())))
@@ -275,7 +277,10 @@ class TimelineTest {
         replicatedData(200);
         try (RecordedTidb tidb = new RecordedTidb(line -> line)) {
             String start = RegionScan.hex(TableKeys.table(tidb.id("orders")).start());
-            String ranges = ",\"ranges\":[{\"start_key\":\"" + start + "\",\"end_key\":\"\"}]}";
+            String ranges =
+                    ",\"ranges\":[{\"region_id\":2,\"start_key\":\""
+                            + start
+                            + "\",\"end_key\":\"\"}]}";
             String event = event(40, "quorum", "lost quorum", 4).replaceFirst("}\\s*$", ranges);
             pd2.on(EVENTS, 200, page("pd2", "", "", event));
 
@@ -306,7 +311,8 @@ class TimelineTest {
         members(pd2.url(), pd1.url());
         replicatedData(403);
         String full =
-                "{\"since\":%d,\"until\":%d,\"cause\":\"disk-full\",\"records\":12}"
+                ("{\"since\":%d,\"until\":%d,\"stream\":\"events\","
+                                + "\"cause\":\"disk-full\",\"records\":12}")
                         .formatted(minute(2), minute(3));
         pd1.on(EVENTS, 200, page("pd1", "", full));
         pd2.on(EVENTS, 200, page("pd2", "x", "", event(43, "store", "c", 4)))
@@ -497,7 +503,8 @@ class TimelineTest {
         String peer =
                 """
                 {"update_time":%d,"region_id":2,"store_id":%d,"hot_region_type":"write",
-                 "flow_bytes":2097152,"start_key":"62"}\
+                 "peer_id":3,"is_leader":true,"is_learner":false,"hot_degree":4,
+                "flow_bytes":2097152,"key_rate":0,"query_rate":0,"start_key":"62","end_key":""}\
                 """;
         return "{\"history_hot_region\":[%s,%s],%s}"
                 .formatted(

@@ -85,14 +85,20 @@ class UnusualRequestsTest {
 
     @Test
     void getWithABodyIsSentToEachMember() {
-        pd.on(HISTORY, 200, "{\"history_hot_region\":[{\"region_id\":1,\"update_time\":5}]}")
-                .on(HISTORY, 200, "{\"history_hot_region\":[{\"region_id\":2,\"update_time\":7}]}");
+        String row =
+                """
+                {"update_time":%d,"region_id":%d,"peer_id":3,"store_id":1,"is_leader":true,\
+                "is_learner":false,"hot_region_type":"write","hot_degree":4,"flow_bytes":0.5,\
+                "key_rate":0,"query_rate":0,"start_key":"","end_key":""}\
+                """;
+        String rows = "{\"history_hot_region\":[%s]}";
+        pd.on(HISTORY, 200, rows.formatted(row.formatted(5, 1)))
+                .on(HISTORY, 200, rows.formatted(row.formatted(7, 2)));
 
         Cli cli = Cli.run("-u", pd.url() + "," + pd.url(), "hot", "history", "0", "9");
 
         assertEquals(
-                "{\"history_hot_region\":[{\"region_id\":2,\"update_time\":7},"
-                        + "{\"region_id\":1,\"update_time\":5}]}\n",
+                rows.formatted(row.formatted(7, 2) + "," + row.formatted(5, 1)) + "\n",
                 cli.out(),
                 cli.err());
         assertTrue(

@@ -114,28 +114,28 @@ public final class HistoryApi {
      * @param withCoverage whether pd-node adds the fields of {@link Covered}
      */
     public record HotQuery(
-            long startTime,
             long endTime,
             @Omitted List<String> hotRegionType,
-            @Omitted @Unsigned List<Long> regionIds,
-            @Omitted @Unsigned List<Long> storeIds,
-            @Omitted @Unsigned List<Long> peerIds,
             List<Boolean> isLeaders,
             List<Boolean> isLearners,
+            @Omitted @Unsigned List<Long> peerIds,
+            @Omitted @Unsigned List<Long> regionIds,
+            long startTime,
+            @Omitted @Unsigned List<Long> storeIds,
             @Omitted boolean withCoverage) {
         public static final List<Boolean> BOTH = List.of(true, false);
 
         /** Returns the query for all rows of a period. */
         public static HotQuery all(long since, long until, boolean withCoverage) {
             return new HotQuery(
-                    since,
                     until,
                     List.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
                     BOTH,
                     BOTH,
+                    List.of(),
+                    List.of(),
+                    since,
+                    List.of(),
                     withCoverage);
         }
 

@@ -15,7 +15,10 @@ import org.pdtoolkit.ctl.client.Endpoint;
 
 class NameCacheTest {
     private static String table(String name) {
-        return "{\"table_info\":{\"id\":45,\"name\":{\"O\":\"" + name + "\"}}}";
+        return "{\"db_info\":{\"id\":2,\"db_name\":{\"O\":\"shop\"}},"
+                + "\"table_info\":{\"id\":45,\"name\":{\"O\":\""
+                + name
+                + "\"}}}";
     }
 
     @Test

@@ -179,14 +179,14 @@ final class HotHistoryCommand {
             }
         }
         return new HotQuery(
-                period.since().toEpochMilli(),
                 period.until().toEpochMilli(),
                 types,
-                regions,
-                stores,
-                peers,
                 leaders,
                 learners,
+                peers,
+                regions,
+                period.since().toEpochMilli(),
+                stores,
                 true);
     }
 
