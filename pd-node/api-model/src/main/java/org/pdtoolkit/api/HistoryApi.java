@@ -2,8 +2,15 @@ package org.pdtoolkit.api;
 
 import static org.pdtoolkit.api.Route.V1;
 
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.heat.HeatRange;
+import org.pdtoolkit.schedule.heat.HeatSample;
+import org.pdtoolkit.schedule.heat.Overlay;
 
 /** The events and the load that each member of pd-node has recorded. */
 public final class HistoryApi {
@@ -97,7 +104,42 @@ public final class HistoryApi {
             List<Sample> samples,
             List<Period> periods,
             List<Gap> gaps)
-            implements Covered {}
+            implements Covered {
+        private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+        /** Returns the response for samples. */
+        public static Heat of(
+                String member,
+                long now,
+                List<HeatSample> samples,
+                List<Period> periods,
+                List<Gap> gaps) {
+            Map<Bytes, Long> indexes = new LinkedHashMap<>();
+            Overlay.keys(samples).forEach(key -> indexes.put(key, (long) indexes.size()));
+            return new Heat(
+                    member,
+                    now,
+                    indexes.keySet().stream().map(key -> HEX.formatHex(key.toArray())).toList(),
+                    samples.stream().map(sample -> Sample.of(sample, indexes)).toList(),
+                    periods,
+                    gaps);
+        }
+
+        /**
+         * Returns the samples with their keys.
+         *
+         * @throws IllegalArgumentException if a key or a sample is invalid
+         */
+        public List<HeatSample> resolved() {
+            List<Bytes> starts = keys.stream().map(HEX::parseHex).map(Bytes::wrap).toList();
+            return samples.stream().map(sample -> sample.resolved(starts)).toList();
+        }
+
+        /** Returns the response without its samples, which may be large. */
+        public Covered coverage() {
+            return new Heat(member, now, List.of(), List.of(), periods, gaps);
+        }
+    }
 
     /**
      * The load in one period.
@@ -105,7 +147,47 @@ public final class HistoryApi {
      * @param ranges each has the index of its start key, the number of regions, the write rate, the
      *     read rate, and 1 if it is complete
      */
-    public record Sample(long since, long until, List<List<Long>> ranges) {}
+    public record Sample(long since, long until, List<List<Long>> ranges) {
+        private static final int RANGE_FIELDS = 5;
+
+        private static Sample of(HeatSample sample, Map<Bytes, Long> indexes) {
+            List<List<Long>> ranges = new ArrayList<>();
+            for (HeatRange range : sample.ranges()) {
+                ranges.add(
+                        List.of(
+                                indexes.get(range.start()),
+                                range.regions(),
+                                range.write(),
+                                range.read(),
+                                range.complete() ? 1L : 0L));
+            }
+            return new Sample(sample.since(), sample.until(), ranges);
+        }
+
+        private HeatSample resolved(List<Bytes> keys) {
+            check(since >= 0 && since <= until, "a sample has an invalid period");
+            List<HeatRange> resolved = new ArrayList<>();
+            for (List<Long> range : ranges) {
+                check(
+                        range != null && range.size() >= RANGE_FIELDS,
+                        "a range has fewer than five fields");
+                long[] fields = range.stream().mapToLong(number -> Math.max(0, number)).toArray();
+                check(fields[0] < keys.size(), "a range refers to a key that is not listed");
+                Bytes key = keys.get((int) fields[0]);
+                check(
+                        resolved.isEmpty() || resolved.getLast().start().compareTo(key) < 0,
+                        "ranges are not in key order");
+                resolved.add(new HeatRange(key, fields[1], fields[2], fields[3], fields[4] == 1));
+            }
+            return new HeatSample(since, until, resolved);
+        }
+
+        private static void check(boolean valid, String problem) {
+            if (!valid) {
+                throw new IllegalArgumentException(problem);
+            }
+        }
+    }
 
     /**
      * The filters of the hot region history. An empty list matches every row, except that of the

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.AdminApi;
-import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.AuditApi;
 import org.pdtoolkit.api.AuditApi.Change;
 import org.pdtoolkit.api.AuditApi.Entry;
@@ -67,9 +66,7 @@ public final class AuditEvents {
     /** Converts the parsed response of {@link AuditApi#RECORDS}, which may have edited records. */
     public static List<Entry> entries(Object tree) {
         try {
-            return ApiJson.readList(Object.class, Json.compact(tree)).stream()
-                    .map(Entry::of)
-                    .toList();
+            return Json.readList(Object.class, Json.compact(tree)).stream().map(Entry::of).toList();
         } catch (InvalidJsonException e) {
             throw Json.invalid(e);
         }

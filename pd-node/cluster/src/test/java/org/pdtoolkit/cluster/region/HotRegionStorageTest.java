@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.RecordField;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.history.FileHistory;
 import org.pdtoolkit.cluster.history.HistoryStream;

@@ -1,5 +1,10 @@
 package org.pdtoolkit.ctl.command.region;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -7,10 +12,13 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.HistoryApi;
+import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
@@ -40,6 +48,9 @@ record HeatData(
 
     /** The longest time for which the next sample can be outstanding. */
     private static final Duration PENDING_MAX = Duration.ofSeconds(75);
+
+    /** A member's samples. The coverage is null if the member has only hot regions. */
+    private record HeatResponse(List<HeatSample> samples, HistoryApi.Covered coverage) {}
 
     /** A period for which the map lacks data. */
     record Missing(TimeRange period, String reason) {}
@@ -158,7 +169,7 @@ record HeatData(
         try {
             client.read(
                     new Request("get the load history", HistoryApi.HEAT.query(query)).local(),
-                    body -> response[0] = HeatResponse.parse(body));
+                    body -> response[0] = parse(body));
         } catch (CtlException e) {
             if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;
@@ -166,6 +177,22 @@ record HeatData(
             return new HeatResponse(HotRegionSamples.read(client, period), null);
         }
         return response[0];
+    }
+
+    /** Parses a body as a stream, because a week in a bundle has a million numbers. */
+    private static HeatResponse parse(InputStream body) throws IOException {
+        try (JsonParser json = new JsonFactory().createParser(body)) {
+            json.nextToken();
+            HistoryApi.Heat heat = ApiJson.read(HistoryApi.Heat.class, json);
+            return new HeatResponse(heat.resolved(), heat.coverage());
+        } catch (JsonProcessingException | IllegalArgumentException | InvalidJsonException e) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "the load history is malformed: "
+                            + e.getMessage().lines().findFirst().orElse(""),
+                    "check that the address is a PD client URL, or that the bundle is unchanged",
+                    e);
+        }
     }
 
     static Bytes key(String hex) {

@@ -1,10 +1,7 @@
 package org.pdtoolkit.pdapi.http.history;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.api.ApiJson;
@@ -20,8 +17,6 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.schedule.heat.HeatRange;
-import org.pdtoolkit.schedule.heat.HeatSample;
-import org.pdtoolkit.schedule.heat.Overlay;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
@@ -94,31 +89,10 @@ public final class HeatEndpoints implements HttpEndpoints {
     }
 
     private HistoryApi.Heat response(HeatHistory.Result result) {
-        Map<Bytes, Long> indexes = new HashMap<>();
-        List<String> keys = new ArrayList<>();
-        for (Bytes key : Overlay.keys(result.samples())) {
-            indexes.put(key, (long) keys.size());
-            keys.add(HEX.formatHex(key.toArray()));
-        }
-        List<HistoryApi.Sample> samples = new ArrayList<>();
-        for (HeatSample sample : result.samples()) {
-            List<List<Long>> ranges = new ArrayList<>();
-            for (HeatRange range : sample.ranges()) {
-                ranges.add(
-                        List.of(
-                                indexes.get(range.start()),
-                                range.regions(),
-                                range.write(),
-                                range.read(),
-                                range.complete() ? 1L : 0L));
-            }
-            samples.add(new HistoryApi.Sample(sample.since(), sample.until(), ranges));
-        }
-        return new HistoryApi.Heat(
+        return HistoryApi.Heat.of(
                 member,
                 wallMillis.getAsLong(),
-                keys,
-                samples,
+                result.samples(),
                 result.coverage().apiPeriods(),
                 result.coverage().apiGaps());
     }
