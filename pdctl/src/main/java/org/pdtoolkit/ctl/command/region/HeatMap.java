@@ -146,7 +146,7 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
     private record MissingPeriod(@Doc(format = "date-time") String since,@Doc(format = "date-time") String until, String reason) {}
 
     /** A row of the JSON output, with null for a cell without data. */
-    record OutputRow(@Doc("in hex") String startKey,@Doc("in hex; empty for the end of the key space") String endKey,
+    private record OutputRow(@Doc("in hex") String startKey,@Doc("in hex; empty for the end of the key space") String endKey,
             String label,@Doc("an estimate of the number of regions") long regions,@Doc(value = "for each column, the peak rate of the busiest region; null if " + "unknown", type = "integer, null") List<Object> bytesPerSecond) {}
 
     Object tree() {
