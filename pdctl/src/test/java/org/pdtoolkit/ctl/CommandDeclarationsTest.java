@@ -57,7 +57,7 @@ class CommandDeclarationsTest {
                 .filter(name -> name != null && !name.isEmpty())
                 .forEach(declared::add);
 
-        Map<?, ?> defined = (Map<?, ?>) Json.field(Json.parse(Cli.run("schema").out()), "$defs");
+        Map<?, ?> defined = (Map<?, ?>) Trees.field(Json.parse(Cli.run("schema").out()), "$defs");
 
         assertEquals(declared, defined.keySet());
     }

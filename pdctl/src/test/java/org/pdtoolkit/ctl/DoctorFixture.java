@@ -131,14 +131,14 @@ abstract class DoctorFixture {
     static String problems(Cli cli) {
         List<String> problems = new ArrayList<>();
         for (Object finding : (List<?>) Json.parse(cli.out())) {
-            String verdict = Json.text(finding, "verdict");
+            String verdict = Trees.text(finding, "verdict");
             boolean ok = verdict.equals("ok");
             assertTrue(
-                    CheckDescriptions.all().containsKey(Json.text(finding, "check")),
+                    CheckDescriptions.all().containsKey(Trees.text(finding, "check")),
                     "describe the check in CheckDescriptions: " + finding);
-            assertEquals(ok, Json.text(finding, "next_step").isEmpty(), finding.toString());
-            if (!ok && !UNAVAILABLE.matcher(Json.text(finding, "finding")).lookingAt()) {
-                problems.add(Json.text(finding, "check") + " " + verdict);
+            assertEquals(ok, Trees.text(finding, "next_step").isEmpty(), finding.toString());
+            if (!ok && !UNAVAILABLE.matcher(Trees.text(finding, "finding")).lookingAt()) {
+                problems.add(Trees.text(finding, "check") + " " + verdict);
             }
         }
         String all = String.join(", ", problems);

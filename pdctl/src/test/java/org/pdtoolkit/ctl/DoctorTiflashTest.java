@@ -44,9 +44,9 @@ class DoctorTiflashTest extends DoctorFixture {
                                 .replace(' ', ',')
                         + "]}]}");
         String found =
-                Json.items(Json.parse(doctor().out())).stream()
-                        .filter(one -> Json.text(one, "check").equals("tiflash"))
-                        .map(one -> Json.text(one, "verdict") + ": " + Json.text(one, "finding"))
+                Trees.items(Json.parse(doctor().out())).stream()
+                        .filter(one -> Trees.text(one, "check").equals("tiflash"))
+                        .map(one -> Trees.text(one, "verdict") + ": " + Trees.text(one, "finding"))
                         .findFirst()
                         .orElseThrow();
         assertTrue(

@@ -35,7 +35,7 @@ class GoldenTest {
 
         @Override
         public String toString() {
-            return Json.text(tree, "case") + " " + Json.list(tree, "argv");
+            return Trees.text(tree, "case") + " " + Trees.list(tree, "argv");
         }
     }
 
@@ -44,30 +44,30 @@ class GoldenTest {
     void printsWhatPdCtlPrints(Recording recording) {
         try (PdServer pd = PdServer.start()) {
             List<String> writes = new ArrayList<>();
-            for (Object call : Json.list(recording.tree(), "http")) {
-                String method = Json.text(call, "method");
-                String path = Json.text(call, "path");
-                if (Json.text(call, "status").equals("200")) {
-                    pd.on(method + " " + path, 200, filled(Json.text(call, "response_body"), pd));
+            for (Object call : Trees.list(recording.tree(), "http")) {
+                String method = Trees.text(call, "method");
+                String path = Trees.text(call, "path");
+                if (Trees.text(call, "status").equals("200")) {
+                    pd.on(method + " " + path, 200, filled(Trees.text(call, "response_body"), pd));
                 }
                 if (!method.equals("GET")) {
-                    String write = method + " " + path + " " + Json.text(call, "request_body");
+                    String write = method + " " + path + " " + Trees.text(call, "request_body");
                     writes.add(write.strip());
                 }
             }
             List<String> argv = new ArrayList<>();
-            for (Object word : Json.list(recording.tree(), "argv")) {
+            for (Object word : Trees.list(recording.tree(), "argv")) {
                 argv.add(address(word.toString(), pd));
             }
             Map<String, String> env = new TreeMap<>(System.getenv());
-            if (Json.field(recording.tree(), "env") instanceof Map<?, ?> recorded) {
+            if (Trees.field(recording.tree(), "env") instanceof Map<?, ?> recorded) {
                 recorded.forEach((k, v) -> env.put(k.toString(), address(v.toString(), pd)));
             }
 
             Cli cli = Cli.run(env, InputStream.nullInputStream(), argv.toArray(String[]::new));
 
             assertEquals(0, cli.exit(), cli.err());
-            String expected = filled(Json.text(recording.tree(), "stdout"), pd);
+            String expected = filled(Trees.text(recording.tree(), "stdout"), pd);
             if (expected.equals("time: <DURATION>\n")) {
                 assertTrue(cli.out().matches("time: [0-9.]+(µs|ms|s)\n"), cli.out());
             } else {

@@ -56,9 +56,9 @@ class KvGetTest {
         try (EtcdServer member = serving(key, HexFormat.of().parseHex(hex.replace(" ", "")))) {
             Cli cli = Cli.run("-u", member.url(), "kv", "get", key, "-o", "json");
 
-            Object pair = Json.list(Json.parse(cli.out()), "kvs").get(0);
-            assertEquals(type, Json.text(pair, "type"));
-            assertEquals(value, Json.compact(Json.field(pair, "value")));
+            Object pair = Trees.list(Json.parse(cli.out()), "kvs").get(0);
+            assertEquals(type, Trees.text(pair, "type"));
+            assertEquals(value, Json.compact(Trees.field(pair, "value")));
         }
     }
 

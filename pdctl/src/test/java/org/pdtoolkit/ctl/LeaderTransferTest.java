@@ -116,7 +116,7 @@ class LeaderTransferTest {
         Cli cli = run("transfer", "pd2", "-o", "json");
 
         assertEquals(0, cli.exit(), cli.err());
-        assertEquals("pd2", Json.text(Json.parse(cli.out()), "leader"));
+        assertEquals("pd2", Trees.text(Json.parse(cli.out()), "leader"));
         assertTrue(cli.err().startsWith("note: pd1 has a higher leader priority (10)"), cli.err());
     }
 
@@ -130,8 +130,8 @@ class LeaderTransferTest {
         Cli cli = run("resign", "-o", "json");
 
         assertEquals(0, cli.exit(), cli.err());
-        assertEquals("pd3", Json.text(Json.parse(cli.out()), "leader"));
-        assertEquals("pd1", Json.text(Json.parse(cli.out()), "previous_leader"));
+        assertEquals("pd3", Trees.text(Json.parse(cli.out()), "leader"));
+        assertEquals("pd1", Trees.text(Json.parse(cli.out()), "previous_leader"));
     }
 
     @Test

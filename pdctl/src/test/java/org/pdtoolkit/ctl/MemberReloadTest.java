@@ -50,7 +50,7 @@ class MemberReloadTest {
 
     private static List<String> results(Cli cli) {
         return ((List<?>) Json.parse(cli.out()))
-                .stream().map(member -> Json.text(member, "result")).toList();
+                .stream().map(member -> Trees.text(member, "result")).toList();
     }
 
     private static long reloads(PdServer pd) {

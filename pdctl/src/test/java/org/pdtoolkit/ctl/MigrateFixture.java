@@ -173,8 +173,8 @@ abstract class MigrateFixture {
                 List.of(checks),
                 ((List<?>) Json.parse(cli.out()))
                         .stream()
-                                .filter(finding -> Json.text(finding, "verdict").equals("failed"))
-                                .map(finding -> Json.text(finding, "check"))
+                                .filter(finding -> Trees.text(finding, "verdict").equals("failed"))
+                                .map(finding -> Trees.text(finding, "check"))
                                 .toList(),
                 cli.out());
     }

@@ -96,8 +96,8 @@ class OutputTest {
         Cli cli = Cli.run("-u", pd.url(), "-o", "json", "member", "leader_priority", "pd1", "7");
 
         Object tree = Json.parse(cli.out());
-        assertEquals("success", Json.text(tree, "status"));
-        assertEquals("7", Json.text(tree, "leader_priority"));
+        assertEquals("success", Trees.text(tree, "status"));
+        assertEquals("7", Trees.text(tree, "leader_priority"));
     }
 
     @Test
@@ -136,8 +136,8 @@ class OutputTest {
 
         assertTrue(Cli.run("-u", pd.url(), "ping").out().startsWith("time: "));
         Object tree = Json.parse(Cli.run("-u", pd.url(), "ping", "-o", "json").out());
-        assertEquals(pd.url(), Json.text(tree, "endpoint"));
-        assertTrue(Long.parseLong(Json.text(tree, "nanoseconds")) > 0);
+        assertEquals(pd.url(), Trees.text(tree, "endpoint"));
+        assertTrue(Long.parseLong(Trees.text(tree, "nanoseconds")) > 0);
     }
 
     @Test

@@ -59,13 +59,13 @@ private volatile String lastAuthorization;
     }
 
     /** Starts a server that completes its responses; see {@link Abbreviated}. */
-public static PdServer abbreviated() {
+public static PdServer start() {
 PdServer server = start();
 server.completes = true;
 return server;
 }
 
-public static PdServer.abbreviated() {
+public static PdServer start() {
         try {
             HttpServer server = HttpServer.create();
             bind(server);

@@ -134,8 +134,8 @@ class SettingsFileTest {
     }
 
     private static List<String> names(Cli cli, String field) {
-        return Json.list(Json.parse(cli.out()), field).stream()
-                .map(change -> Json.text(change, "name"))
+        return Trees.list(Json.parse(cli.out()), field).stream()
+                .map(change -> Trees.text(change, "name"))
                 .toList();
     }
 

@@ -172,8 +172,8 @@ class TableTest {
                 .forEach((name, line) -> {
                     List<String> wrong = new ArrayList<>();
                     Object schema =
-                            Json.field(
-                                    Json.field(Json.parse(Cli.run("schema").out()), "$defs"), name);
+                            Trees.field(
+                                    Trees.field(Json.parse(Cli.run("schema").out()), "$defs"), name);
                     SchemaTest.check(name, schema, Json.parse(piped(line)), wrong);
                     assertEquals(List.of(), wrong);
                 });
@@ -233,7 +233,7 @@ class TableTest {
     @Test
     void hotRegionsAreSelectedAndNamed() throws IOException {
         String region = piped("region --table shop.orders --jq .regions[-1]");
-        String id = Json.text(Json.parse(region), "id");
+        String id = Trees.text(Json.parse(region), "id");
         restart(line -> line.contains("regions/write") ? HOT.formatted(id) : line);
         cluster.pd.on("GET /pd/api/v1/region/id/" + id, 200, region);
         List<String> rows = shown("hot write --table shop.orders").lines().toList();
@@ -279,10 +279,10 @@ class TableTest {
     void everyPrintedKeyAndRowCanBeTypedBack() {
         for (String table : List.of("shop.orders", "shop.visits")) {
             for (Object region :
-                    Json.list(Json.parse(piped("region --names --table " + table)), "regions")) {
-                String name = Json.text(region, "start_name");
+                    Trees.list(Json.parse(piped("region --names --table " + table)), "regions")) {
+                String name = Trees.text(region, "start_name");
                 assertEquals(
-                        Json.text(region, "start_key") + "\n",
+                        Trees.text(region, "start_key") + "\n",
                         piped("key --names -o raw --jq .hex \"" + name + "\""),
                         name);
             }

@@ -52,7 +52,7 @@ class TerminalWordingTest {
 
         assertTrue(text.contains("1 check passed: quorum. 'doctor --all' shows them."), text);
         assertTrue(text.contains("pd2 is slow") && !text.contains("3 of 3"), text);
-        assertEquals(3, Json.items(report.tree()).size());
+        assertEquals(3, Trees.items(report.tree()).size());
     }
 
     @Test

@@ -12,7 +12,9 @@ import java.util.Collection;
 final class RecordWriter extends ReaderWriterProvider implements ValueWriter {
     @Override
     public ValueWriter findValueWriter(JSONWriter context, Class<?> type) {
-        return type.isRecord() || type == Double.class || type == Instant.class ? this : null;
+        return type.isRecord() || type.isEnum() || type == Double.class || type == Instant.class
+                ? this
+                : null;
     }
 
     @Override
@@ -26,20 +28,23 @@ final class RecordWriter extends ReaderWriterProvider implements ValueWriter {
             out.writeNumber(number.text());
         } else if (value instanceof Double number) {
             out.writeNumber(JsonNumber.of(number).text());
+        } else if (value instanceof Enum<?> constant) {
+            out.writeString(JsonSchema.word(constant));
         } else if (value instanceof Instant time) {
             out.writeString(time.toString());
         } else {
             out.writeStartObject();
-            for (RecordField field : RecordField.of(value.getClass())) {
-                Object content = field.valueIn(value);
-                if (!field.omits(content)) {
-                    out.writeFieldName(field.name());
-                    context.writeValue(field.unsigned() ? unsigned(content) : content);
-                }
-            }
-            out.writeEndObject();
-        }
-    }
+            writeFields(context, out, value); out.writeEndObject(); } }
+
+private static void writeFields(JSONWriter context, JsonGenerator out, Object record) throws IOException {
+ for (RecordField field : RecordField.of(record.getClass())) {
+  Object content = field.valueIn(record);
+  if (field.omits(content)) { continue; }
+  if (field.unwrapped()) { writeFields(context, out, content); } else {
+  out.writeFieldName(field.name());
+  context.writeValue(field.unsigned() ? unsigned(content) : content); }
+ }
+}
 
     private static Object unsigned(Object value) {
         if (value instanceof Collection<?> items) {

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -71,10 +70,7 @@ public final class ClusterModel {
         settings(values);
         set(Setting.CLUSTER_VERSION, this.config.clusterVersion());
         List<String> rejecting =
-                Objects.requireNonNullElse(
-                                this.config.labelProperty().get("reject-leader"),
-                                List.<StoreApi.Label>of())
-                        .stream()
+                this.config.rejectingLabels().stream()
                         .map(one -> one.key() + "=" + one.value())
                         .toList();
         cluster.settings(cluster.settings().with(Setting.REJECT_LEADER_LABELS, rejecting));

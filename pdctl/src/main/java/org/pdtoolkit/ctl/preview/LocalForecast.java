@@ -85,7 +85,7 @@ final class LocalForecast {
         this.client = client;
         this.progress = progress;
         stores = StoreLiveness.read(client);
-        config = Json.parse(client.call("get the configuration", ConfigApi.ALL).body());
+        config = client.get("get the configuration", ConfigApi.ALL.raw());
         ConfigApi.Config known = Json.convert(ConfigApi.Config.class, config);
         bundles =
                 known.replication().enablePlacementRules()
@@ -209,9 +209,9 @@ final class LocalForecast {
                     store.id(),
                     new ClusterStatus.StoreStatus(
                             StoreStats.ofSpace(
-                                    store.bytes("capacity"),
-                                    store.bytes("available"),
-                                    store.bytes("used_size")),
+                                    StoreStatus.bytes(store.status().capacity()),
+                                    StoreStatus.bytes(store.status().available()),
+                                    StoreStatus.bytes(store.status().usedSize())),
                             (int) store.regionCount(),
                             store.status().regionSize(),
                             facts.build()));

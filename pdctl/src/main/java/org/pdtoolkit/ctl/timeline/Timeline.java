@@ -19,12 +19,12 @@ import org.pdtoolkit.api.HistoryApi.Covered;
 import org.pdtoolkit.api.HistoryApi.EventPage;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.api.RaftApi.Election;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
@@ -259,9 +259,8 @@ public final class Timeline {
         if (elections == null) {
             elections = new ArrayList<>();
             try {
-                freshest()
-                        .getLocal("get the elections", RaftApi.ELECTIONS)
-                        .forEach(elections::addFirst);
+                elections.addAll(
+                        freshest().getLocal("get the elections", RaftApi.ELECTIONS).reversed());
             } catch (CtlException e) {
                 Cancellation.check();
                 electionsFailure = e;
@@ -334,11 +333,8 @@ public final class Timeline {
     }
 
     private List<Entry> audit(int limit) {
-        Request request =
-                new Request(
-                        "get the audit records",
-                        AuditApi.RECORDS.query("serializable=true&limit=" + limit));
-        return AuditEvents.entries(Json.parse(freshest().call(request.local()).body()));
+        Route<?> route = AuditApi.RECORDS.query("serializable=true&limit=" + limit);
+        return AuditEvents.entries(freshest().getLocal("get the audit records", route.raw()));
     }
 
     /** Returns the part of a period that precedes the oldest of the audit records. */

@@ -21,9 +21,18 @@ import org.pdtoolkit.ctl.text.TimeRange;
 /** Tests what a gap of a minute in the leader's record is attributed to. */
 class LeaderGapsTest {
     private static Election election(long millis, long detectionMillis) {
-        return Abbreviated.read(Election.class, 
-                        "{\"time\":\"%s\",\"leader\":\"pd1\",\"detection_ms\":%d}"
-                                .formatted(Instant.ofEpochMilli(millis), detectionMillis));
+        return new Election(
+                Instant.ofEpochMilli(millis),
+                1,
+                "pd1",
+                "",
+                "",
+                0,
+                0,
+                0,
+                detectionMillis,
+                0,
+                List.of());
     }
 
     @ParameterizedTest

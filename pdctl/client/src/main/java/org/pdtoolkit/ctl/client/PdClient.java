@@ -26,8 +26,7 @@ import org.pdtoolkit.api.Route;
  * <p>Not thread-safe. The caller's {@link Cancellation} aborts a request.
  */
 public final class PdClient {
-    /** The prefix of the paths of PD's HTTP API. */
-    public static final String API = "/pd/api/v1/";
+
 
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long PAUSE_MILLIS_MAX = 800;
@@ -90,15 +89,7 @@ public final class PdClient {
         return connection.now();
     }
 
-    /**
-     * Sends a GET request.
-     *
-     * @param what describes the request in error messages, such as "get the members"
-     * @throws CtlException if the request fails
-     */
-    public Response get(String what, String path) {
-        return call(new Request(what, "GET", path, null));
-    }
+
 
     /**
      * Sends a request without a body, and returns the response unparsed. A write is sent at most
@@ -169,70 +160,21 @@ public final class PdClient {
         read(new Request(what, route), reader);
     }
 
-    /** Sends a GET request and parses the response; see {@link Json}. */
-    public Object json(String what, String path) {
-        return Json.parse(get(what, path).body());
-    }
 
-    /** Like {@link #json}, but returns {@code null} if the server lacks the endpoint. */
-    public Object jsonIfServed(String what, String path) {
-        try {
-            return json(what, path);
-        } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
-                return null;
-            }
-            throw e;
-        }
-    }
 
-    /**
-     * Like {@link #json}, but returns {@code null} if the server lacks the endpoint or the object,
-     * or has no stores yet.
-     */
-    public Object find(String what, String path) {
-        try {
-            return json(what, path);
-        } catch (CtlException e) {
-            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
-                return null;
-            }
-            throw e;
-        }
-    }
 
-    /**
-     * Sends a GET request that a follower handles itself instead of forwarding it to the leader.
-     */
-    public Response getLocal(String what, String path) {
-        return call(new Request(what, "GET", path, null).local());
-    }
 
-    /**
-     * Sends a POST request, at most once.
-     *
-     * @param json the body, or {@code null} for none
-     * @throws CtlException with {@link ExitCode#UNKNOWN_OUTCOME} if the request was sent but got no
-     *     response
-     */
-    public Response post(String what, String path, String json) {
-        return call(new Request(what, "POST", path, json));
-    }
 
-    /** Sends a DELETE request, at most once like {@link #post}. */
-    public Response delete(String what, String path) {
-        return delete(what, path, null);
-    }
 
-    /** Sends a DELETE request with a JSON body, at most once. */
-    public Response delete(String what, String path, String json) {
-        return call(new Request(what, "DELETE", path, json));
-    }
 
-    /** Sends a GET request and streams the response, which may be large. */
-    public void read(String what, String path, BodyReader reader) {
-        call(new Request(what, "GET", path, null), reader);
-    }
+
+
+
+
+
+
+
+
 
     /** Sends any read request and streams the response. */
     public void read(Request request, BodyReader reader) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.cluster;
 
+import org.pdtoolkit.ctl.render.Success;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.timeline.AuditEvents;
 
@@ -33,7 +33,7 @@ public final class AuditCommand {
         return CommandNode.command(
                         "audit", "Lists the audit records, newest first.", AuditCommand::list)
                 .readsBundle()
-                .schema("audit")
+                .schema(Entry[].class)
                 .option(
                         "--limit",
                         "N",
@@ -51,7 +51,7 @@ public final class AuditCommand {
                                         "Shows one record, with the old and new values.",
                                         AuditCommand::show)
                                 .readsBundle()
-                                .schema("audit show")
+                                .schema(Entry.class)
                                 .optional("NUMBER", "the record number; default: the newest", null)
                                 .example(SHOW))
                 .with(
@@ -60,7 +60,7 @@ public final class AuditCommand {
                                         "Checks that no record was edited or deleted.",
                                         AuditCommand::verify)
                                 .readsBundle()
-                                .schema("success")
+                                .schema(Success.class)
                                 .example("pdctl audit verify"));
     }
 
@@ -80,9 +80,7 @@ public final class AuditCommand {
             try {
                 Route<?> route = AuditApi.RECORDS.query("limit=" + query + "&serializable=true");
                 String body =
-                        call.failFastClient()
-                                .call(new Request("get the audit records", route).local())
-                                .body();
+                        call.failFastClient().callLocal("get the audit records", route).body();
                 call.note("there is no PD leader, so the newest records may be missing");
                 return body + "\n";
             } catch (CtlException e) {

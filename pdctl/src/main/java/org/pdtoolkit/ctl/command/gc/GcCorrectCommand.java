@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.gc;
 
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -20,7 +21,7 @@ final class GcCorrectCommand {
                                         "Lowers safe points that are ahead of the timestamps.",
                                         GcCorrectCommand::correct)
                                 .needsCluster()
-                                .schema("success"))
+                                .schema(Success.class))
                 .flag("--force", "lower a GC safe point although stores may be running")
                 .about(
                         "Sets each safe point that is more than a minute ahead to the current"

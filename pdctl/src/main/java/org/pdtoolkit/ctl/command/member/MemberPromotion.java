@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
+import org.pdtoolkit.ctl.render.Success;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class MemberPromotion {
         return CommandNode.command(
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
                 .needsCluster()
-                .schema("success")
+                .schema(Success.class)
                 .argument("NAME", "the learner's name", CompletionSource.LEARNERS)
                 .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.region;
 
+import org.pdtoolkit.ctl.timeline.EventRecord;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HexFormat;
@@ -39,7 +40,7 @@ final class RegionHistoryCommand {
                                 "Shows what happened to the regions that held a key.",
                                 RegionHistoryCommand::byKey)
                         .readsBundle()
-                        .schema("events")
+                        .schema(EventRecord.class)
                         .argument("KEY", "the key, in hex unless --format is given")
                         .option(
                                 FORMAT,
@@ -52,7 +53,7 @@ final class RegionHistoryCommand {
                                 "Shows what happened to a region, across splits and merges.",
                                 RegionHistoryCommand::byId)
                         .readsBundle()
-                        .schema("events")
+                        .schema(EventRecord.class)
                         .optional("ID", "the region id; the region may no longer exist", List.of());
         return withPeriod(TableOption.addTo(byId))
                 .about(

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.schedule;
 
+import org.pdtoolkit.api.SchedulingApi;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.ApiCommands;
@@ -30,7 +31,7 @@ public final class ExplainCommand {
                                         "Shows each checker's decision for a region.",
                                         call -> explain(call, "region"))
                                 .needsCluster()
-                                .schema("explain")
+                                .schema(SchedulingApi.Finding[].class)
                                 .argument("ID", "the region id")
                                 .example("pdctl explain region 2"))
                 .with(
@@ -40,7 +41,7 @@ public final class ExplainCommand {
                                                 + " from a store.",
                                         call -> explain(call, "store"))
                                 .readsBundle()
-                                .schema("explain")
+                                .schema(SchedulingApi.Finding[].class)
                                 .about(
                                         "For an Offline store, also shows what is left"
                                                 + " to drain and why it does not move.")
