@@ -9,13 +9,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pdtoolkit.api.JsonSchema;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.CommandTree;
@@ -41,25 +40,27 @@ class CommandDeclarationsTest {
                 CommandNode.BundleUse.UNDECLARED,
                 command.bundleUse(),
                 "call needsCluster(), readsBundle() or collected()");
-        assertNotNull(command.schemaName(), "call schema(NAME) or withoutSchema()");
+        assertNotNull(command.schema(), "call schema(CLASS) or withoutSchema()");
 
         Cli schema = Cli.run(("schema " + path).split(" "));
 
-        assertEquals(command.schemaName().isEmpty() ? 3 : 0, schema.exit(), schema.err());
+        assertEquals(command.schema() == void.class ? 3 : 0, schema.exit(), schema.err());
     }
 
-    @Test
     void everyDefinitionIsDeclaredByACommand() {
-        Set<String> declared =
-                new TreeSet<>(List.of("error", "dry-run", "keyspace range", "table DB.TABLE"));
-        COMMANDS.values().stream()
-                .map(CommandNode::schemaName)
-                .filter(name -> name != null && !name.isEmpty())
-                .forEach(declared::add);
+        Set<Object> declared =
+                COMMANDS.values().stream()
+                        .map(CommandNode::schema)
+                        .filter(type -> type != null && type != void.class)
+                        .map(type -> Json.tree(JsonSchema.of(type)))
+                        .collect(Collectors.toSet());
 
-        Map<?, ?> defined = (Map<?, ?>) Json.field(Json.parse(Cli.run("schema").out()), "$defs");
+        Map<String, Object> defined =
+                Json.fields(Json.fields(Json.parse(Cli.run("schema").out())).get("$defs"));
+        List.of("error", "dry-run", "table DB.TABLE")
+                .forEach(name -> assertNotNull(defined.remove(name)));
 
-        assertEquals(declared, defined.keySet());
+        assertEquals(declared, Set.copyOf(defined.values()));
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl;
 
-import org.pdtoolkit.api.SchedulingApi;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.ctl.EtcdServer.proto;
 

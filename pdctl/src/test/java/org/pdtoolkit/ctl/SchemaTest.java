@@ -287,7 +287,8 @@ class SchemaTest {
                                 case "type" -> typed(rule, value);
                                 case "const" -> rule.equals(value);
                                 case "enum" -> ((List<?>) rule).contains(value);
-                                case "required" -> keys(value).containsAll((List<?>) rule);
+                                case "required" ->
+                                        value == null || keys(value).containsAll((List<?>) rule);
                                 case "additionalProperties" ->
                                         rule instanceof Map
                                                 || known(schema).containsAll(keys(value));
@@ -307,7 +308,7 @@ class SchemaTest {
                     check(at + "." + name, rule, inner, wrong);
                 }
             });
-        } else if (value instanceof List<?> list) {
+        } else if (value instanceof List<?> list && keys(schema).contains("items")) {
             list.forEach(item -> check(at + "[]", Json.field(schema, "items"), item, wrong));
         }
     }

@@ -83,6 +83,11 @@ class StartTest {
                             "java.net.http.",
                             "org.pdtoolkit.ctl.shell.",
                             ".HealthCommand",
+                            ".JsonSchema",
+                            ".RecordField",
+                            ".TsoCommand",
+                            ".CheckReport",
+                            ".EventRecord",
                             "java.util.logging.Logger ")) {
                 assertFalse(cli.err().contains(unwanted), unwanted);
             }

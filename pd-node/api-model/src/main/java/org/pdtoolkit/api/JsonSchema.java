@@ -22,27 +22,18 @@ import org.pdtoolkit.api.RecordField.Presence;
 public final class JsonSchema {
     private static final Doc NO_DOC = JsonSchema.class.getAnnotation(Doc.class);
     private static final Map<Type, String> SCALARS =
-            Map.of(
-                    long.class,
-                    "integer",
-                    Long.class,
-                    "integer",
-                    int.class,
-                    "integer",
-                    JsonNumber.class,
-                    "integer",
-                    double.class,
-                    "number",
-                    Double.class,
-                    "number",
-                    boolean.class,
-                    "boolean",
-                    Boolean.class,
-                    "boolean",
-                    String.class,
-                    "string",
-                    Instant.class,
-                    "string");
+            Map.ofEntries(
+                    Map.entry(long.class, "integer"),
+                    Map.entry(Long.class, "integer"),
+                    Map.entry(int.class, "integer"),
+                    Map.entry(Integer.class, "integer"),
+                    Map.entry(JsonNumber.class, "integer"),
+                    Map.entry(double.class, "number"),
+                    Map.entry(Double.class, "number"),
+                    Map.entry(boolean.class, "boolean"),
+                    Map.entry(Boolean.class, "boolean"),
+                    Map.entry(String.class, "string"),
+                    Map.entry(Instant.class, "string"));
 
     /** The schemas of the records by name; null if they are written in place. */
     private final Map<String, Object> components;
@@ -205,7 +196,9 @@ public final class JsonSchema {
 
     private Map<String, Object> property(RecordField field, Doc doc) {
         Map<String, Object> schema = new LinkedHashMap<>(schema(field.type(), doc));
-        boolean boxed = List.of(Long.class, Double.class, Boolean.class).contains(field.type());
+        boolean boxed =
+                List.of(Long.class, Integer.class, Double.class, Boolean.class)
+                        .contains(field.type());
         if (boxed && !field.omits(null)) {
             schema.put("type", List.of(SCALARS.get(field.type()), "null"));
         }

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The JSON field of a record's component. */
-public record RecordField(String name, Method accessor, Presence presence, boolean unsigned, boolean unwrapped) {
+public record RecordField(
+        String name, Method accessor, Presence presence, boolean unsigned, boolean unwrapped) {
     /** Whether a field may be absent. The annotations of the same names describe the cases. */
     public enum Presence {
         REQUIRED,
@@ -55,20 +56,27 @@ public record RecordField(String name, Method accessor, Presence presence, boole
         return FIELDS.get(record);
     }
 
-    /** Returns the fields of a record's JSON object, with those of its {@link Unwrapped} records. */
-public static List<RecordField> written(Class<?> record) {
- List<RecordField> fields = new ArrayList<>();
- for (RecordField field : of(record)) {
-  if (!field.unwrapped) { fields.add(field); continue; }
-  for (RecordField inner : written(field.accessor.getReturnType())) {
-   Presence presence = field.omits(null) ? Presence.NULLABLE : inner.presence;
-   fields.add(new RecordField(inner.name, inner.accessor, presence, inner.unsigned, false));
-  }
- }
- return fields;
-}
+    /**
+     * Returns the fields of a record's JSON object, with those of its {@link Unwrapped} records.
+     */
+    public static List<RecordField> written(Class<?> record) {
+        List<RecordField> fields = new ArrayList<>();
+        for (RecordField field : of(record)) {
+            if (!field.unwrapped) {
+                fields.add(field);
+                continue;
+            }
+            for (RecordField inner : written(field.accessor.getReturnType())) {
+                Presence presence = field.omits(null) ? Presence.NULLABLE : inner.presence;
+                fields.add(
+                        new RecordField(
+                                inner.name, inner.accessor, presence, inner.unsigned, false));
+            }
+        }
+        return fields;
+    }
 
-private static RecordField describe(RecordComponent component) {
+    private static RecordField describe(RecordComponent component) {
         Presence presence = Presence.REQUIRED;
         if (component.isAnnotationPresent(Omitted.class)) {
             presence = Presence.OMITTED;
@@ -84,7 +92,8 @@ private static RecordField describe(RecordComponent component) {
                 named == null ? snakeCase(component.getName()) : named.value(),
                 accessor,
                 presence,
-                component.isAnnotationPresent(Unsigned.class), component.isAnnotationPresent(Unwrapped.class));
+                component.isAnnotationPresent(Unsigned.class),
+                component.isAnnotationPresent(Unwrapped.class));
     }
 
     private static String snakeCase(String camelCase) {

@@ -34,17 +34,26 @@ final class RecordWriter extends ReaderWriterProvider implements ValueWriter {
             out.writeString(time.toString());
         } else {
             out.writeStartObject();
-            writeFields(context, out, value); out.writeEndObject(); } }
+            writeFields(context, out, value);
+            out.writeEndObject();
+        }
+    }
 
-private static void writeFields(JSONWriter context, JsonGenerator out, Object record) throws IOException {
- for (RecordField field : RecordField.of(record.getClass())) {
-  Object content = field.valueIn(record);
-  if (field.omits(content)) { continue; }
-  if (field.unwrapped()) { writeFields(context, out, content); } else {
-  out.writeFieldName(field.name());
-  context.writeValue(field.unsigned() ? unsigned(content) : content); }
- }
-}
+    private static void writeFields(JSONWriter context, JsonGenerator out, Object record)
+            throws IOException {
+        for (RecordField field : RecordField.of(record.getClass())) {
+            Object content = field.valueIn(record);
+            if (field.omits(content)) {
+                continue;
+            }
+            if (field.unwrapped()) {
+                writeFields(context, out, content);
+            } else {
+                out.writeFieldName(field.name());
+                context.writeValue(field.unsigned() ? unsigned(content) : content);
+            }
+        }
+    }
 
     private static Object unsigned(Object value) {
         if (value instanceof Collection<?> items) {

@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Named;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -40,8 +41,14 @@ public final class CheckReport implements TableView, NamedView {
     }
 
     /** The result of one check. */
-@Doc("Also printed by 'migrate check' and 'migrate verify'.")
-public record Finding(String check, Verdict verdict, @Named("finding") String text, @Doc("the recommended action; empty if the check passed")  @Named("next_step") String step, @Doc("the shell commands that next_step refers to, in order")  List<String> commands) {}
+    @Doc("Also printed by 'migrate check' and 'migrate verify'.")
+    public record Finding(
+            String check,
+            Verdict verdict,
+            @Named("finding") String text,
+            @Doc("the recommended action; empty if the check passed") @Named("next_step")
+                    String step,
+            @Doc("the shell commands that next_step refers to, in order") List<String> commands) {}
 
     private final List<Finding> findings = new ArrayList<>();
     private final Map<String, String> blockers = new HashMap<>();
@@ -192,7 +199,9 @@ public record Finding(String check, Verdict verdict, @Named("finding") String te
         return named;
     }
 
-    public Object tree() {  return Json.tree(findings); }
+    public Object tree() {
+        return Json.tree(findings);
+    }
 
     @Override
     public Table table() {

@@ -200,7 +200,10 @@ public final class CommandNode {
     }
 
     /** Declares the record that the JSON output is, or an array class for a list of them. */
-public CommandNode schema(Class<?> type) { schema = type; return this; }
+    public CommandNode schema(Class<?> type) {
+        schema = type;
+        return this;
+    }
 
     /** Declares that the output is text, or that of other commands. */
     public CommandNode withoutSchema() {
@@ -277,5 +280,7 @@ public CommandNode schema(Class<?> type) { schema = type; return this; }
     }
 
     /** Returns the type of the JSON output: {@code void} if there is none, null if it is PD's. */
-public Class<?> schema() { return schema; }
+    public Class<?> schema() {
+        return schema;
+    }
 }

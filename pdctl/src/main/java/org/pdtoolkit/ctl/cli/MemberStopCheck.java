@@ -2,18 +2,17 @@ package org.pdtoolkit.ctl.cli;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterCertificates;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
@@ -246,7 +245,13 @@ public final class MemberStopCheck implements TableView {
         return member.learner() ? "learner" : member.role() == Role.LEADER ? "leader" : "voter";
     }
 
-    public Object tree() { List<Row> members = states.members().stream().map(one -> new Row(one.label(), role(one), health(one), stops(one))).toList(); return Json.tree(new Output(safe(), message(), quorum(), remaining(), members)); }
+    public Object tree() {
+        List<Row> members =
+                states.members().stream()
+                        .map(one -> new Row(one.label(), role(one), health(one), stops(one)))
+                        .toList();
+        return Json.tree(new Output(safe(), message(), quorum(), remaining(), members));
+    }
 
     @Override
     public Table table() {
@@ -270,8 +275,17 @@ public final class MemberStopCheck implements TableView {
         return table().wrapped(screen.columns(), paint);
     }
 
-/** The JSON of {@code member ok-to-stop}. */
-public record Output(boolean ok, String message, int quorum, @Doc("the healthy voters that do not stop")  long remainingVoters, List<Row> members) {}
+    /** The JSON of {@code member ok-to-stop}. */
+    public record Output(
+            boolean ok,
+            String message,
+            int quorum,
+            @Doc("the healthy voters that do not stop") long remainingVoters,
+            List<Row> members) {}
 
-private record Row(String name, @Doc(oneOf = "leader, voter, learner")  String role, @Doc("healthy, or why the member does not count")  String health, boolean toStop) {}
+    private record Row(
+            String name,
+            @Doc(oneOf = "leader, voter, learner") String role,
+            @Doc("healthy, or why the member does not count") String health,
+            boolean toStop) {}
 }

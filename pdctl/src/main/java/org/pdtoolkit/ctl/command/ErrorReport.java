@@ -1,8 +1,8 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Omitted;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Session;
@@ -18,12 +18,26 @@ import org.pdtoolkit.ctl.render.WordWrap;
  * Prints a failure to standard error, as JSON if the output format is JSON and as text otherwise.
  */
 final class ErrorReport {
-    @Doc("Printed to standard error when a command fails. The code " + "corresponds to the exit code.")
-record Output(Failure error) {}
+    @Doc(
+            "Printed to standard error when a command fails. The code "
+                    + "corresponds to the exit code.")
+    record Output(Failure error) {}
 
-private record Failure(@Doc(oneOf = "failed, usage, not_found, cannot_connect, unknown_outcome, " + "no_leader, refused, permission, partial, interrupted, broken_pipe")  String code, String message, @Doc("the next step; may be empty")  String hint, @Doc("pd-node's code for the error, such as PD-1905; absent if the " + "server sent none")  @Omitted String serverCode) {}
+    private record Failure(
+            @Doc(
+                            oneOf =
+                                    "failed, usage, not_found, cannot_connect, unknown_outcome, "
+                                            + "no_leader, refused, permission, partial, interrupted, broken_pipe")
+                    String code,
+            String message,
+            @Doc("the next step; may be empty") String hint,
+            @Doc(
+                            "pd-node's code for the error, such as PD-1905; absent if the "
+                                    + "server sent none")
+                    @Omitted
+                    String serverCode) {}
 
-private ErrorReport() {}
+    private ErrorReport() {}
 
     static ExitCode print(Session session, String[] words, CtlException failure) {
         if (failure.getMessage().isEmpty() || failure.exit() == ExitCode.BROKEN_PIPE) {
@@ -32,7 +46,13 @@ private ErrorReport() {}
         String hint = hint(words, failure);
         String place = session.location().isEmpty() ? "" : session.location() + ": ";
         if (wantsJson(session, words)) {
-            Failure error = new Failure(failure.exit().word(), place + failure.getMessage(), hint, failure.serverCode()); session.console().note(Json.compact(new Output(error)));
+            Failure error =
+                    new Failure(
+                            failure.exit().word(),
+                            place + failure.getMessage(),
+                            hint,
+                            failure.serverCode());
+            session.console().note(Json.compact(new Output(error)));
             return failure.exit();
         }
         StringBuilder text = new StringBuilder("pdctl: ").append(place);

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.RecordField;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
@@ -14,20 +16,17 @@ import org.pdtoolkit.ctl.cli.ParsedCommand;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Columns;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.TableColumns;
 
 /**
- * The columns of each list, from {@code columns.txt} and the records that commands print. They are known before
- * the command sends a request.
+ * The columns of each list, from {@code columns.txt} and the records that commands print. They are
+ * known before the command sends a request.
  */
 public final class ListColumns {
     private static final String ANY_FIELD = ".*";
     private static final Map<String, List<String>> ENTRIES = entries();
-
-    
 
     private ListColumns() {}
 
@@ -61,7 +60,10 @@ public final class ListColumns {
         }
         if (names.isEmpty()) {
             Class<?> type = schemaOf(path);
-if (type != null && (type.isArray() || !entry.isEmpty())) { addFields("", rowOf(type, source), names); } }
+            if (type != null && (type.isArray() || !entry.isEmpty())) {
+                addFields("", rowOf(type, source), names);
+            }
+        }
         if (names.isEmpty()) {
             return Optional.empty();
         }
@@ -74,25 +76,39 @@ if (type != null && (type.isArray() || !entry.isEmpty())) { addFields("", rowOf(
     }
 
     private static Class<?> schemaOf(String path) {
-String[] words = path.split(" ", -1);
-CommandNode command = CommandTree.topLevel(words[0]);
-for (int i = 1; i < words.length; i++) { command = command.children().get(words[i]); }
-return command == null ? null : command.schema();
-}
+        String[] words = path.split(" ", -1);
+        CommandNode command = CommandTree.topLevel(words[0]);
+        for (int i = 1; i < words.length; i++) {
+            command = command.children().get(words[i]);
+        }
+        return command == null ? null : command.schema();
+    }
 
-private static Class<?> rowOf(Class<?> type, String source) {
-if (source.equals("[]")) { return type.isArray() ? type.componentType() : type; }
-RecordField list = RecordField.written(type).stream().filter(field -> source.equals(field.name() + "[]")).findFirst().orElseThrow();
-return (Class<?>) ((ParameterizedType) list.type()).getActualTypeArguments()[0];
-}
+    private static Class<?> rowOf(Class<?> type, String source) {
+        if (source.equals("[]")) {
+            return type.isArray() ? type.componentType() : type;
+        }
+        RecordField list =
+                RecordField.written(type).stream()
+                        .filter(field -> source.equals(field.name() + "[]"))
+                        .findFirst()
+                        .orElseThrow();
+        return (Class<?>) ((ParameterizedType) list.type()).getActualTypeArguments()[0];
+    }
 
     private static void addFields(String prefix, Class<?> record, List<String> names) {
-for (RecordField field : RecordField.written(record)) {
- Class<?> type = field.accessor().getReturnType();
- if (type.isRecord() && type != JsonNumber.class) { addFields(prefix + field.name() + ".", type, names); continue; }
- names.add(prefix + field.name());
- if (type == Map.class || type == Object.class) { names.add(prefix + field.name() + ANY_FIELD); }
-}}
+        for (RecordField field : RecordField.written(record)) {
+            Class<?> type = field.accessor().getReturnType();
+            if (type.isRecord() && type != JsonNumber.class) {
+                addFields(prefix + field.name() + ".", type, names);
+                continue;
+            }
+            names.add(prefix + field.name());
+            if (type == Map.class || type == Object.class) {
+                names.add(prefix + field.name() + ANY_FIELD);
+            }
+        }
+    }
 
     private static List<String> names(Columns columns) {
         return Stream.concat(columns.all().stream(), columns.fromTable().names().stream())

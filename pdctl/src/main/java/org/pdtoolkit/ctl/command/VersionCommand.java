@@ -6,8 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.RecordView;
 
 /** {@code version} and {@code -V}: prints the version and build information. */
 final class VersionCommand {
@@ -21,16 +20,41 @@ final class VersionCommand {
     }
 
     static void show(Invocation call) {
-Properties file = new Properties(); try (InputStream in = VersionCommand.class.getResourceAsStream("/pdctl-build.properties")) { file.load(in); } catch (IOException e) { throw new UncheckedIOException(e); }
-call.show(new Build(file.getProperty("version"), "Community", "Classic", file.getProperty("git.hash"), file.getProperty("git.branch"), file.getProperty("time"))); }
+        Properties file = new Properties();
+        try (InputStream in = VersionCommand.class.getResourceAsStream("/pdctl-build.properties")) {
+            file.load(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        call.show(
+                new Build(
+                        file.getProperty("version"),
+                        "Community",
+                        "Classic",
+                        file.getProperty("git.hash"),
+                        file.getProperty("git.branch"),
+                        file.getProperty("time")));
+    }
 
-private record Build(String releaseVersion, String edition, String kernelType, String gitHash, String gitBranch, String buildTime) implements RecordView {
-@Override public String raw() { return """
-                Release Version: v%s
-                Edition: %s
-                Kernel Type: %s
-                Git Commit Hash: %s
-                Git Branch: %s
-                UTC Build Time:  %s
-                """.formatted(releaseVersion, edition, kernelType, gitHash, gitBranch, buildTime); } }
+    private record Build(
+            String releaseVersion,
+            String edition,
+            String kernelType,
+            String gitHash,
+            String gitBranch,
+            String buildTime)
+            implements RecordView {
+        @Override
+        public String raw() {
+            return """
+            Release Version: v%s
+            Edition: %s
+            Kernel Type: %s
+            Git Commit Hash: %s
+            Git Branch: %s
+            UTC Build Time:  %s
+            """
+                    .formatted(releaseVersion, edition, kernelType, gitHash, gitBranch, buildTime);
+        }
+    }
 }

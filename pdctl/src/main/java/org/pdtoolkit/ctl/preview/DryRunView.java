@@ -1,10 +1,11 @@
 package org.pdtoolkit.ctl.preview;
 
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.Unwrapped;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Colors;
@@ -53,7 +54,7 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
     @Override
     public Object tree() {
         List<Sent> all = requests.stream().map(Sent::of).toList();
-        
+
         DryRunApi.Report outcome = preview.outcome();
         return Json.tree(
                 new Output(
@@ -68,10 +69,25 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
     }
 
     /** The JSON of {@code --dry-run}. */
-@Doc("Printed with --dry-run: the write request that would have been " + "sent, and its effect.")
-public record Output(@Unwrapped Sent first, @Doc("all requests, if there are several")  @Nullable List<Sent> requests, @Doc("whether the server ran its validation")  boolean validated, @Doc("null stands for an absent object")  List<Effect> changes, @Doc("the regions that would be scheduled")  List<DryRunApi.Regions> regions, List<String> warnings, List<String> unchecked, @Doc("absent if the change does not affect placement, or if no forecast " + "could be made")  @Nullable DryRunApi.Plan forecast) {}
+    @Doc(
+            "Printed with --dry-run: the write request that would have been "
+                    + "sent, and its effect.")
+    public record Output(
+            @Unwrapped Sent first,
+            @Doc("all requests, if there are several") @Nullable List<Sent> requests,
+            @Doc("whether the server ran its validation") boolean validated,
+            @Doc("null stands for an absent object") List<Effect> changes,
+            @Doc("the regions that would be scheduled") List<DryRunApi.Regions> regions,
+            List<String> warnings,
+            List<String> unchecked,
+            @Doc(
+                            "absent if the change does not affect placement, or if no forecast "
+                                    + "could be made")
+                    @Nullable
+                    DryRunApi.Plan forecast) {}
 
-    private record Sent(String would, String method, String path,@Doc(type = "string, null") String body) {
+    private record Sent(
+            String would, String method, String path, @Doc(type = "string, null") String body) {
         static Sent of(Request request) {
             return new Sent(
                     request.what(),

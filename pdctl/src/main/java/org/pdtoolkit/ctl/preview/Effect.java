@@ -33,7 +33,15 @@ public record Effect(String name, Object before, Object after) {
     }
 
     /** Returns the effects for JSON output. */
-    public static List<Effect> redacted(List<Effect> effects) { return effects.stream().map(one -> new Effect(one.name, Secrets.hideInUrls(one.before), Secrets.hideInUrls(one.after))).toList(); }
+    public static List<Effect> redacted(List<Effect> effects) {
+        return effects.stream()
+                .map(one ->
+                        new Effect(
+                                one.name,
+                                Secrets.hideInUrls(one.before),
+                                Secrets.hideInUrls(one.after)))
+                .toList();
+    }
 
     private String text() {
         if (before == null) {

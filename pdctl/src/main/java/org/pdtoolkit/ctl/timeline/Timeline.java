@@ -28,7 +28,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;

@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -225,9 +226,26 @@ public final class TimelinePrinter {
                     List.of("leader", "member", "gap").contains(event.kind())
                             && !event.member().isEmpty();
             List<EventRecord.Range> ranges = event.ranges().stream().map(EventView::range).toList();
-return Json.tree(new EventRecord(event.time().truncatedTo(ChronoUnit.MILLIS), text(event, names), event.kind(), regions.isEmpty() ? null : regions.get(0), stores.size() == 1 ? stores.get(0) : null, ofMember ? event.member() : null, new EventRecord.Recorded(regions, stores, Math.max(1, event.count()), ranges, event.fields()))); }
+            return Json.tree(
+                    new EventRecord(
+                            event.time().truncatedTo(ChronoUnit.MILLIS),
+                            text(event, names),
+                            event.kind(),
+                            regions.isEmpty() ? null : regions.get(0),
+                            stores.size() == 1 ? stores.get(0) : null,
+                            ofMember ? event.member() : null,
+                            new EventRecord.Recorded(
+                                    regions,
+                                    stores,
+                                    Math.max(1, event.count()),
+                                    ranges,
+                                    event.fields())));
+        }
 
-private static EventRecord.Range range(TimelineEvent.KeyRange range) { return new EventRecord.Range(new JsonNumber(range.region()), range.start(), range.end()); }
+        private static EventRecord.Range range(TimelineEvent.KeyRange range) {
+            return new EventRecord.Range(
+                    new JsonNumber(range.region()), range.start(), range.end());
+        }
     }
 
     /**

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 

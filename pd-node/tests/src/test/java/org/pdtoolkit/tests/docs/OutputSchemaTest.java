@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.pdapi.access.OpenApi;
+import org.pdtoolkit.tests.process.Pdctl;
 
 /** Checks that pdctl's schemas of pd-node's own responses have the fields of the server's API. */
 class OutputSchemaTest {
@@ -26,11 +27,8 @@ class OutputSchemaTest {
         "gc-state hold, gc/hold"
     })
     void aDefinitionHasTheFieldsOfItsRoute(String definition, String route) throws IOException {
-        JsonNode schemas =
-                JSON.readTree(
-                        Documents.ROOT
-                                .resolve("pdctl/src/main/resources/output-schema.json")
-                                .toFile());
+        Pdctl.assumePackaged();
+        JsonNode schemas = JSON.readTree(Pdctl.inProcess(Map.of(), "schema").out());
         JsonNode responses = API.path("paths").path("/pd/api/v1/" + route).at("/get/responses");
 
         Map<String, String> served = fields(responses.findPath("schema"));

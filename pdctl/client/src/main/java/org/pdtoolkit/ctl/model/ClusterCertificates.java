@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,6 +19,7 @@ import org.pdtoolkit.api.CertificateApi.Certificates;
 import org.pdtoolkit.api.CertificateApi.Client;
 import org.pdtoolkit.api.CertificateApi.Port;
 import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.Named;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CertificateFiles;
 import org.pdtoolkit.ctl.client.Connection;
@@ -86,7 +86,10 @@ public record ClusterCertificates(
      *
      * @param atRestart whether the member could not come back with the files on its disk
      */
-    public record Problem(String member,@Named("problem") String text,@Named("prevents_restart") boolean atRestart) {}
+    public record Problem(
+            String member,
+            @Named("problem") String text,
+            @Named("prevents_restart") boolean atRestart) {}
 
     /**
      * A certificate in use that a member would refuse on a new connection.

@@ -1,23 +1,38 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.Doc;
 import java.util.Comparator;
 import java.util.List;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Named;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 
 /** The GC states of keyspaces and the global barriers, which PD serves only over gRPC. */
-public record GcStates(@Named("gc_states") List<State> states,@Named("global_gc_barriers") @Nullable List<Barrier> global) {
+public record GcStates(
+        @Named("gc_states") List<State> states,
+        @Named("global_gc_barriers") @Nullable List<Barrier> global) {
     /** PD's null keyspace id, for keys outside any keyspace. */
     public static final long NO_KEYSPACE = 0xffff_ffffL;
 
     private static final String GET = "get the GC state";
 
     /** The safe points of one keyspace, and its barriers with the oldest first. */
-    public record State(@Doc("4294967295 is the null keyspace") @Named("keyspace_id") long keyspace,@Doc("whether the keyspace has its own safe points") @Named("is_keyspace_level_gc") boolean ownGc,@Named("txn_safe_point") @Unsigned long txn,@Named("gc_safe_point") @Unsigned long gc,@Named("gc_barriers") List<Barrier> barriers) {}
+    public record State(
+            @Doc("4294967295 is the null keyspace") @Named("keyspace_id") long keyspace,
+            @Doc("whether the keyspace has its own safe points") @Named("is_keyspace_level_gc")
+                    boolean ownGc,
+            @Named("txn_safe_point") @Unsigned long txn,
+            @Named("gc_safe_point") @Unsigned long gc,
+            @Named("gc_barriers") List<Barrier> barriers) {}
 
     /** A GC barrier. An expired one has no TTL left. */
-    public record Barrier(@Named("barrier_id") String id,@Doc("GC keeps the versions from this timestamp on") @Named("barrier_ts") @Unsigned long ts,@Doc("seconds until the barrier expires") long ttlSeconds) {}
+    public record Barrier(
+            @Named("barrier_id") String id,
+            @Doc("GC keeps the versions from this timestamp on") @Named("barrier_ts") @Unsigned
+                    long ts,
+            @Doc("seconds until the barrier expires") long ttlSeconds) {}
 
     /**
      * Reads the state of unified GC and of each keyspace that has its own.

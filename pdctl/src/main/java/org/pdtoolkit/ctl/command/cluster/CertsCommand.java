@@ -4,14 +4,14 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterCertificates;
 import org.pdtoolkit.ctl.model.ClusterCertificates.Entry;
 import org.pdtoolkit.ctl.model.ClusterCertificates.Refusal;
@@ -87,10 +87,28 @@ public final class CertsCommand implements TableView {
         return entry.kind().name().toLowerCase(Locale.ROOT);
     }
 
-    private Row row(Entry entry) { CertificateSummary certificate = entry.certificate(); List<Refusal> refusals = view.refusalsOf(entry);
-return new Row(certificate.subject(), entry.kind(), List.copyOf(entry.users()), certificate.hosts(), List.copyOf(entry.roles()), certificate.issuer(), certificate.expires(), certificate.expiringIssuer(), status(entry), certificate.fingerprint(), refusals.stream().map(Refusal::member).distinct().sorted().toList(), refusals.stream().map(Refusal::reason).distinct().toList()); }
+    private Row row(Entry entry) {
+        CertificateSummary certificate = entry.certificate();
+        List<Refusal> refusals = view.refusalsOf(entry);
+        return new Row(
+                certificate.subject(),
+                entry.kind(),
+                List.copyOf(entry.users()),
+                certificate.hosts(),
+                List.copyOf(entry.roles()),
+                certificate.issuer(),
+                certificate.expires(),
+                certificate.expiringIssuer(),
+                status(entry),
+                certificate.fingerprint(),
+                refusals.stream().map(Refusal::member).distinct().sorted().toList(),
+                refusals.stream().map(Refusal::reason).distinct().toList());
+    }
 
-    public Object tree() { List<Row> rows = view.entries().stream().map(this::row).toList(); return Json.tree(new Output(rows, view.problems(), view.notSeen())); }
+    public Object tree() {
+        List<Row> rows = view.entries().stream().map(this::row).toList();
+        return Json.tree(new Output(rows, view.problems(), view.notSeen()));
+    }
 
     @Override
     public Table table() {
@@ -126,7 +144,25 @@ return new Row(certificate.subject(), entry.kind(), List.copyOf(entry.users()), 
         return table().wrapped(screen.columns(), paint);
     }
 
-private record Output(@Doc("the earliest expiry first")  List<Row> certificates, @Doc("the problems of the members' TLS files")  List<ClusterCertificates.Problem> problems, @Doc("what is missing from the list, and why")  List<String> notSeen) {}
+    private record Output(
+            @Doc("the earliest expiry first") List<Row> certificates,
+            @Doc("the problems of the members' TLS files")
+                    List<ClusterCertificates.Problem> problems,
+            @Doc("what is missing from the list, and why") List<String> notSeen) {}
 
-private record Row(String subject, ClusterCertificates.Kind kind, @Doc("the names of the members, pdctl's file, or the addresses of the " + "clients")  List<String> usedBy, List<String> hosts, @Doc("empty while roles are off")  List<String> roles, String issuer, @Doc("the earliest expiry of the certificate and its issuers")  Instant expires, @Doc("the issuer that expires first; empty if the certificate itself " + "does")  String expiringIssuer, @Doc(oneOf = "ok, expiring, expired, refused")  String status, @Doc("SHA-256")  String fingerprint, @Doc("the members that would refuse it on a new connection")  List<String> refusedBy, List<String> refusalReasons) {}
+    private record Row(
+            String subject,
+            ClusterCertificates.Kind kind,
+            @Doc("the names of the members, pdctl's file, or the addresses of the " + "clients")
+                    List<String> usedBy,
+            List<String> hosts,
+            @Doc("empty while roles are off") List<String> roles,
+            String issuer,
+            @Doc("the earliest expiry of the certificate and its issuers") Instant expires,
+            @Doc("the issuer that expires first; empty if the certificate itself " + "does")
+                    String expiringIssuer,
+            @Doc(oneOf = "ok, expiring, expired, refused") String status,
+            @Doc("SHA-256") String fingerprint,
+            @Doc("the members that would refuse it on a new connection") List<String> refusedBy,
+            List<String> refusalReasons) {}
 }

@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.SchedulingPause;
+import org.pdtoolkit.ctl.render.Success;
 
 /** The subcommands of {@code maintenance} that resolve findings of {@code doctor}. */
 final class MaintenanceActions {

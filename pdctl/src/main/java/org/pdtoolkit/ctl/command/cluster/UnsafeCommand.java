@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.text.Durations;
 
 /**

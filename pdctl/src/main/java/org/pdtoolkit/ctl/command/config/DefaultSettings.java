@@ -1,12 +1,13 @@
 package org.pdtoolkit.ctl.command.config;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Named;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -16,6 +17,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.schedule.option.Setting;
 
@@ -80,9 +82,12 @@ final class DefaultSettings {
                         "pdctl config reset leader-schedule-limit");
     }
 
-    private record Changed(@Doc("the setting with its section")  String name, @Doc("as 'config set' takes it")  String value, @Named("default") String usual) {}
+    private record Changed(
+            @Doc("the setting with its section") String name,
+            @Doc("as 'config set' takes it") String value,
+            @Named("default") String usual) {}
 
-private static void showChanged(Invocation call) {
+    private static void showChanged(Invocation call) {
         DefaultSettings settings = new DefaultSettings(call);
         List<Changed> items = new ArrayList<>();
         List<List<String>> rows = new ArrayList<>();

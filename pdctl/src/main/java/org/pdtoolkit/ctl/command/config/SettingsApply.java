@@ -188,7 +188,22 @@ final class SettingsApply {
 
     private void show(String status, String pendingHeading, String verdict) {
         boolean failed = status.equals("failed");
-        SettingsReport.Applied result = new SettingsReport.Applied(status, Effect.redacted(applied), Effect.redacted(uncertain), Effect.redacted(pending), Effect.redacted(plan.extras()), preview.warnings(), preview.unchecked(), preview.forecast()); call.show(new SettingsReport(result).changes(failed ? "Applied:" : "", applied).changes("May or may not be applied:", uncertain).changes(pendingHeading, pending).extras(plan.extras())
+        SettingsReport.Applied result =
+                new SettingsReport.Applied(
+                        status,
+                        Effect.redacted(applied),
+                        Effect.redacted(uncertain),
+                        Effect.redacted(pending),
+                        Effect.redacted(plan.extras()),
+                        preview.warnings(),
+                        preview.unchecked(),
+                        preview.forecast());
+        call.show(
+                new SettingsReport(result)
+                        .changes(failed ? "Applied:" : "", applied)
+                        .changes("May or may not be applied:", uncertain)
+                        .changes(pendingHeading, pending)
+                        .extras(plan.extras())
                         .lines(status.equals("dry-run") ? preview.lines() : List.of())
                         .line(verdict));
     }

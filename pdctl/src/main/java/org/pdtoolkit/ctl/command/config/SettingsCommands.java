@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.ctl.preview.Effect;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -129,7 +130,16 @@ final class SettingsCommands {
         List<String> temporary = noteTemporary(call, TemporarySettings.read(call.client()));
         int count = plan.differences().size() + plan.extras().size();
         String verdict = count == 0 ? "matches " : "differs from ";
-        SettingsReport.Diff diff = new SettingsReport.Diff(count == 0, Effect.redacted(plan.differences()), Effect.redacted(plan.extras()), temporary); call.show(new SettingsReport(diff).changes("To match the file:", plan.differences()).extras(plan.extras())
+        SettingsReport.Diff diff =
+                new SettingsReport.Diff(
+                        count == 0,
+                        Effect.redacted(plan.differences()),
+                        Effect.redacted(plan.extras()),
+                        temporary);
+        call.show(
+                new SettingsReport(diff)
+                        .changes("To match the file:", plan.differences())
+                        .extras(plan.extras())
                         .line("The cluster " + verdict + source.name() + "."));
         if (count > 0) {
             throw CtlException.alreadyReported(ExitCode.PARTIAL);

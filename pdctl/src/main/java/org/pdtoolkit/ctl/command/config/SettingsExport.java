@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Named;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.RecordField;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -42,10 +46,27 @@ final class SettingsExport implements View {
                     SettingsFile.STORES,
                     "# Limits are in peers per minute. The value \"\" removes a label.\n");
 
-    @Doc(value = "The settings file. Its other fields are the sections of PD's " + "configuration.", open = true)
-record Document(@Named(SettingsFile.CLUSTER_ID) String clusterId, @Doc(oneOf = "true")  boolean complete, @Doc("group_id, group_index, group_override and rules; absent while " + "placement rules are disabled")  @Named(SettingsFile.RULE_GROUPS) @Nullable List<Map<String, Object>> ruleGroups, @Doc("by name: the settings, true, or false for a default scheduler that" + " was removed")  Map<String, Object> schedulers, @Doc("by id: address, labels, limits and weights")  Map<String, Object> stores) {}
+    @Doc(
+            value =
+                    "The settings file. Its other fields are the sections of PD's "
+                            + "configuration.",
+            open = true)
+    record Document(
+            @Named(SettingsFile.CLUSTER_ID) String clusterId,
+            @Doc(oneOf = "true") boolean complete,
+            @Doc(
+                            "group_id, group_index, group_override and rules; absent while "
+                                    + "placement rules are disabled")
+                    @Named(SettingsFile.RULE_GROUPS)
+                    @Nullable
+                    List<Map<String, Object>> ruleGroups,
+            @Doc(
+                            "by name: the settings, true, or false for a default scheduler that"
+                                    + " was removed")
+                    Map<String, Object> schedulers,
+            @Doc("by id: address, labels, limits and weights") Map<String, Object> stores) {}
 
-private final LiveSettings live;
+    private final LiveSettings live;
     private final Map<String, Object> tree = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -62,11 +83,17 @@ private final LiveSettings live;
             }
         }
         tree.putAll(SettingValues.nest(values));
-        List<Map<String, Object>> groups = live.isOn(Setting.ENABLE_PLACEMENT_RULES) ? live.rules().groups().stream().map(this::group).toList() : null; Map<String, Object> schedulers = schedulers();
+        List<Map<String, Object>> groups =
+                live.isOn(Setting.ENABLE_PLACEMENT_RULES)
+                        ? live.rules().groups().stream().map(this::group).toList()
+                        : null;
+        Map<String, Object> schedulers = schedulers();
         Map<String, Object> stores = new LinkedHashMap<>();
         live.stores().forEach((id, store) -> stores.put(id, store(store)));
         // The sections stay after the first two fields, which the map already has.
-tree.putAll(RecordField.valuesOf(new Document(live.clusterId(), true, groups, schedulers, stores)));
+        tree.putAll(
+                RecordField.valuesOf(
+                        new Document(live.clusterId(), true, groups, schedulers, stores)));
         notes.addAll(live.schedulers().notes());
     }
 

@@ -3,11 +3,11 @@ package org.pdtoolkit.ctl.command.config;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
@@ -25,7 +25,7 @@ final class SettingsPreview {
     private final Invocation call;
     private final SettingsFile file;
     private final List<String> unchecked = new ArrayList<>();
-    private final List<Object> warnings = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
     private DryRunApi.Plan forecast;
 
@@ -125,7 +125,7 @@ final class SettingsPreview {
         return unchecked;
     }
 
-    List<Object> warnings() {
+    List<String> warnings() {
         return warnings;
     }
 

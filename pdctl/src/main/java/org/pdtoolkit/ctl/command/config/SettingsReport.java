@@ -1,9 +1,10 @@
 package org.pdtoolkit.ctl.command.config;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.DryRunApi;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.preview.Effect;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -12,16 +13,39 @@ import org.pdtoolkit.ctl.render.View;
 
 /** The output of {@code config diff} and {@code config apply}: lists of changes, and a verdict. */
 final class SettingsReport implements View {
-    record Diff(boolean matches, @Doc("before is the value in the cluster, and after that in the file; " + "null stands for an absent object")  List<Effect> changes, @Doc("what a complete file lacks")  List<Effect> notInFile, @Doc("a sentence for each temporary value, or why they could not be read")  List<String> temporary) {}
+    record Diff(
+            boolean matches,
+            @Doc(
+                            "before is the value in the cluster, and after that in the file; "
+                                    + "null stands for an absent object")
+                    List<Effect> changes,
+            @Doc("what a complete file lacks") List<Effect> notInFile,
+            @Doc("a sentence for each temporary value, or why they could not be read")
+                    List<String> temporary) {}
 
-@Doc("Also printed with --dry-run, and before the error if a request " + "fails. The lists have the form of the changes of config diff.")
-record Applied(@Doc(oneOf = "success, unchanged, dry-run, failed")  String status, List<Effect> applied, @Doc("sent, but the outcome is unknown")  List<Effect> uncertain, List<Effect> notApplied, List<Effect> notInFile, List<String> warnings, List<String> unchecked, @Doc(value = "for all changes together; null if none moves peers", type = "object, null")  DryRunApi.Plan forecast) {}
+    @Doc(
+            "Also printed with --dry-run, and before the error if a request "
+                    + "fails. The lists have the form of the changes of config diff.")
+    record Applied(
+            @Doc(oneOf = "success, unchanged, dry-run, failed") String status,
+            List<Effect> applied,
+            @Doc("sent, but the outcome is unknown") List<Effect> uncertain,
+            List<Effect> notApplied,
+            List<Effect> notInFile,
+            List<String> warnings,
+            List<String> unchecked,
+            @Doc(
+                            value = "for all changes together; null if none moves peers",
+                            type = "object, null")
+                    DryRunApi.Plan forecast) {}
 
-private final Record result;
+    private final Record result;
     private final List<String> lines = new ArrayList<>();
 
     /** Starts the report of a {@link Diff} or an {@link Applied}. */
-SettingsReport(Record result) { this.result = result; }
+    SettingsReport(Record result) {
+        this.result = result;
+    }
 
     /** Adds a list of changes to the JSON, and to the text if it has a heading. */
     SettingsReport changes(String heading, List<Effect> effects) {

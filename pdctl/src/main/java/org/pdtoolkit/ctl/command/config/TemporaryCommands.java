@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -24,6 +24,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.SchedulingPause;
 import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
 
@@ -120,7 +121,11 @@ final class TemporaryCommands {
     }
 
     /** One temporary value or pause. The time is empty if the server does not report it. */
-    private record Item(@Doc(oneOf = "setting, scheduler, checker, label") String kind, String name, String value,@Doc("RFC 3339; empty if the server does not report it") String expires) {
+    private record Item(
+            @Doc(oneOf = "setting, scheduler, checker, label") String kind,
+            String name,
+            String value,
+            @Doc("RFC 3339; empty if the server does not report it") String expires) {
         Item(String kind, String name, String value, Instant expires) {
             this(kind, name, value, expires == null ? "" : Times.utc(expires));
         }
@@ -229,6 +234,6 @@ final class TemporaryCommands {
                                         names.contains(one.key()) && imminent.test(one.expires())));
     }
 
-@Doc(base = Success.class)
- private record Ended(@Doc("the names of the settings and pauses")  List<String> ended) {}
+    @Doc(base = Success.class)
+    private record Ended(@Doc("the names of the settings and pauses") List<String> ended) {}
 }

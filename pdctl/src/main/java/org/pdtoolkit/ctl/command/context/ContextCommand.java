@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -20,6 +21,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.BomText;
@@ -37,7 +39,7 @@ public final class ContextCommand {
                         "Lists and manages contexts (named clusters).",
                         ContextCommand::list)
                 .needsCluster()
-                .schema(Object.class)
+                .schema(Context[].class)
                 .about(
                         "A context stores a cluster's addresses and TLS files in"
                                 + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
@@ -263,7 +265,7 @@ public final class ContextCommand {
             String name,
             boolean current,
             boolean production,
-            String pd,
+            @Doc("addresses, separated by commas") String pd,
             String confirm,
             String user) {
         List<String> row() {

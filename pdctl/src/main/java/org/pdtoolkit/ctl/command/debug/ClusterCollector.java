@@ -17,7 +17,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.ClusterApi;
-import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.api.Route;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.ctl.bundle.BundleWriter;
 import org.pdtoolkit.ctl.bundle.MissingPart;
 import org.pdtoolkit.ctl.cli.AtomicFile;
@@ -24,9 +25,9 @@ import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.units.Secrets;
 
@@ -55,7 +56,7 @@ public final class DebugCommand {
                                         "Saves the cluster's state, history and logs to a file.",
                                         call -> bundle(call, commands))
                                 .needsCluster()
-                                .schema(Object.class)
+                                .schema(Saved.class)
                                 .argument("FILE", "the zip file to create", CompletionSource.FILES)
                                 .flag(NO_REDACT, "keep region keys and table names")
                                 .flag(
@@ -161,11 +162,13 @@ public final class DebugCommand {
             text.append("\nMissing: ").append(SafeText.oneLine(why)).append('\n');
             what.stream().sorted().forEach(one -> text.append("  " + SafeText.oneLine(one) + "\n"));
         });
-        Map<String, Object> details = new LinkedHashMap<>();
-        details.put("file", target.toString());
-        details.put("bytes", bytes);
-        details.put("redacted", redacted);
-        details.put("missing", Json.tree(missing));
-        return new Summary(text.toString(), details);
+        return new Summary(text.toString(), new Saved(target.toString(), bytes, redacted, missing));
     }
+
+    @Doc(base = Success.class)
+    private record Saved(
+            String file,
+            long bytes,
+            boolean redacted,
+            @Doc("the parts that could not be collected") List<MissingPart> missing) {}
 }

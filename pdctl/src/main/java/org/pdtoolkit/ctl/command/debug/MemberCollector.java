@@ -20,8 +20,6 @@ import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.api.Route;
-import org.pdtoolkit.api.CertificateApi;
-import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;

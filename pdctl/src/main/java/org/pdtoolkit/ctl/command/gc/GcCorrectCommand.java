@@ -7,6 +7,7 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.render.Success;
 
 /** {@code gc-state correct}: corrects the stored values that are ahead of the timestamps. */
 final class GcCorrectCommand {

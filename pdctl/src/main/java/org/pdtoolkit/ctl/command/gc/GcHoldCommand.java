@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.render.Success;
 
 /** {@code gc-state hold}: shows and ends the hold of the GC safe point after a recovery. */
 final class GcHoldCommand {

@@ -1,9 +1,9 @@
 package org.pdtoolkit.ctl.command.gc;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -70,16 +70,37 @@ public final class GcStateCommand {
                     "for example: " + EXAMPLE);
         }
         GcStates one = GcStates.of(call.client(), id, call.flag(EXPIRED), !call.flag(NO_GLOBAL));
-        GcStates.State state = one.states().getFirst(); show(call, new OfKeyspace(id, state.keyspace(), state.ownGc(), state.txn(), state.gc(), state.barriers(), global(call, one)), one);
+        GcStates.State state = one.states().getFirst();
+        show(
+                call,
+                new OfKeyspace(
+                        id,
+                        state.keyspace(),
+                        state.ownGc(),
+                        state.txn(),
+                        state.gc(),
+                        state.barriers(),
+                        global(call, one)),
+                one);
     }
 
-    private record OfKeyspace(long requestedKeyspaceId, @Doc("the keyspace whose safe points apply")  long effectiveKeyspaceId, @Doc("whether the keyspace has its own safe points")  boolean isKeyspaceLevelGc, @Unsigned long txnSafePoint, @Unsigned long gcSafePoint, List<GcStates.Barrier> gcBarriers, @Nullable List<GcStates.Barrier> globalGcBarriers) {}
+    private record OfKeyspace(
+            long requestedKeyspaceId,
+            @Doc("the keyspace whose safe points apply") long effectiveKeyspaceId,
+            @Doc("whether the keyspace has its own safe points") boolean isKeyspaceLevelGc,
+            @Unsigned long txnSafePoint,
+            @Unsigned long gcSafePoint,
+            List<GcStates.Barrier> gcBarriers,
+            @Nullable List<GcStates.Barrier> globalGcBarriers) {}
 
-    private static List<GcStates.Barrier> global(Invocation call, GcStates states) { return call.flag(NO_GLOBAL) ? null : states.global(); }
+    private static List<GcStates.Barrier> global(Invocation call, GcStates states) {
+        return call.flag(NO_GLOBAL) ? null : states.global();
+    }
 
     private static void show(Invocation call, Record result, GcStates states) {
         call.show(
                 new TabularResponse(
-                        Json.pretty(result), tree -> new GcTables(call).states(states, call.client().now())));
+                        Json.pretty(result),
+                        tree -> new GcTables(call).states(states, call.client().now())));
     }
 }

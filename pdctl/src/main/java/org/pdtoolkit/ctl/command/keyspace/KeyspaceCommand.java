@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.KeyspaceApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;
@@ -74,7 +75,9 @@ public final class KeyspaceCommand {
                                 "range",
                                 "Shows the key range of a keyspace.",
                                 KeyspaceCommand::range,
-                                node -> node.flag("--raw", "use the raw KV key range")))
+                                node ->
+                                        node.flag("--raw", "use the raw KV key range")
+                                                .schema(Range.class)))
                 .with(KeyspacePlacement.set())
                 .with(KeyspacePlacement.revert());
     }
@@ -243,5 +246,6 @@ public final class KeyspaceCommand {
         ApiCommands.show(call, "list the keyspaces", route);
     }
 
-private record Range(@Doc("hex; exclusive")  String endKey, @Doc("hex; inclusive")  String startKey) {}
+    private record Range(
+            @Doc("hex; exclusive") String endKey, @Doc("hex; inclusive") String startKey) {}
 }

@@ -39,7 +39,7 @@ public final class KvCommand {
         return CommandNode.command(
                         "get", "Shows a stored key, or the keys with a prefix.", KvCommand::run)
                 .needsCluster()
-                .schema(Object.class)
+                .schema(KvView.Output.class)
                 .argument("KEY", "the key, or the prefix", List.of("/pd/", "/tidb/", "/topology/"))
                 .flag(PREFIX, "show all keys that start with KEY; '' matches every key")
                 .flag(KEYS_ONLY, "omit the values")

@@ -2,9 +2,11 @@ package org.pdtoolkit.ctl.command.kv;
 
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.Omitted;
+import org.pdtoolkit.api.Unwrapped;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.kv.KvQuery.Content;
@@ -46,38 +48,26 @@ record KvView(KvResult result, Content content) implements View {
         return text.toString();
     }
 
-    @Override
     public Object tree() {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("revision", result.revision());
-        tree.put("count", result.count());
-        tree.put("more", result.more());
-        if (result.more()) {
-            tree.put("next_key", keyText(result.next()));
-        }
-        if (content != Content.COUNT) {
-            tree.put("kvs", result.pairs().stream().map(this::tree).toList());
-        }
-        return tree;
+        List<Row> rows =
+                content == Content.COUNT ? null : result.pairs().stream().map(this::row).toList();
+        return Json.tree(
+                new Output(
+                        result.revision(),
+                        result.count(),
+                        result.more(),
+                        result.more() ? keyText(result.next()) : null,
+                        rows));
     }
 
-    private Map<String, Object> tree(KvResult.Pair pair) {
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("key", keyText(pair.key()));
-        tree.put("create_revision", pair.createRevision());
-        tree.put("mod_revision", pair.modRevision());
-        tree.put("version", pair.version());
-        tree.put("lease", pair.lease());
-        if (content == Content.VALUES) {
-            StoredValue stored = StoredValue.decode(pair.key(), pair.value());
-            tree.put("type", stored.type());
-            if (!stored.expected().isEmpty()) {
-                tree.put("expected_type", stored.expected());
-            }
-            tree.put("value", stored.value());
-            tree.put("value_base64", Base64.getEncoder().encodeToString(pair.value().toArray()));
-        }
-        return tree;
+    private Row row(KvResult.Pair pair) {
+        return new Row(
+                keyText(pair.key()),
+                pair.createRevision(),
+                pair.modRevision(),
+                pair.version(),
+                pair.lease(),
+                content == Content.VALUES ? Value.of(pair) : null);
     }
 
     @Override
@@ -99,5 +89,33 @@ record KvView(KvResult result, Content content) implements View {
             rows.add(row);
         }
         return new Table(content == Content.VALUES ? headings : headings.subList(0, 2), rows);
+    }
+
+    record Output(
+            @Doc("the revision at which all keys were read") long revision,
+            @Doc("the number of matching keys, including those beyond the limit") long count,
+            boolean more,
+            @Doc("the value for --from, if more is true") @Nullable String nextKey,
+            @Doc("absent with --count-only") @Nullable List<Row> kvs) {}
+
+    private record Row(
+            @Doc("with the escapes of --format encode, if it needs any") String key,
+            long createRevision,
+            long modRevision,
+            long version,
+            long lease,
+            @Unwrapped @Nullable Value value) {}
+
+    private record Value(
+            @Doc("text, hex, or the type of one of PD's records, such as json or " + "metapb.Store")
+                    String type,
+            @Doc("present if the value is not valid for its key") @Omitted String expectedType,
+            @Doc(type = "string, number, boolean, object, array, null") Object value,
+            @Doc("the stored bytes") String valueBase64) {
+        static Value of(KvResult.Pair pair) {
+            StoredValue stored = StoredValue.decode(pair.key(), pair.value());
+            String bytes = Base64.getEncoder().encodeToString(pair.value().toArray());
+            return new Value(stored.type(), stored.expected(), stored.value(), bytes);
+        }
     }
 }

@@ -5,11 +5,10 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.NamedView;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -17,6 +16,7 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.ctl.timeline.EventFilter;
+import org.pdtoolkit.ctl.timeline.EventRecord;
 
 /**
  * One line of {@code events}. Every event has all fields.
@@ -58,7 +58,15 @@ record Event(Instant at, String kind, String subject, String text) implements Ta
     public Object tree() {
         JsonNumber id = subject.matches("\\d+") ? new JsonNumber(subject) : null;
         boolean member = (kind.equals("member") || kind.equals("leader")) && !subject.isEmpty();
-        return Json.tree(new EventRecord(at.truncatedTo(ChronoUnit.MILLIS), text, kind, kind.equals("operator") ? id : null, kind.equals("store") ? id : null, member ? subject : null, null));
+        return Json.tree(
+                new EventRecord(
+                        at.truncatedTo(ChronoUnit.MILLIS),
+                        text,
+                        kind,
+                        kind.equals("operator") ? id : null,
+                        kind.equals("store") ? id : null,
+                        member ? subject : null,
+                        null));
     }
 
     @Override

@@ -22,6 +22,7 @@ import org.pdtoolkit.ctl.text.TimeParser;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.ctl.timeline.EventFilter;
+import org.pdtoolkit.ctl.timeline.EventRecord;
 import org.pdtoolkit.ctl.timeline.Timeline;
 import org.pdtoolkit.ctl.timeline.TimelinePrinter;
 import org.pdtoolkit.schedule.region.Region;

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.api.Route;
@@ -17,6 +18,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.GoDuration;
@@ -168,6 +170,6 @@ final class AllocatorCommand {
         }
     }
 
-@Doc("The local TSO allocator of each datacentre.")
-private interface Allocators extends Map<String, MemberApi.Member> {}
+    @Doc("The local TSO allocator of each datacentre.")
+    private interface Allocators extends Map<String, MemberApi.Member> {}
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.api.RaftApi.Election;
@@ -20,27 +21,30 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.RecordView;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.render.WordWrap;
 
-/**
- * {@code explain leader}: who leads, why, and what will change.
- *
- * @param allocators the leader of each timestamp allocator; empty for one without a leader
- * @param allocatorWhy how each datacentre's allocator was elected
- * @param election the election that is explained, or {@code null}
- * @param waiting what each member waits for; empty if there is a PD leader
- * @param settling whether the result is likely to change in a moment
- */
-public record LeaderExplanation(String raftLeader, @Doc("empty if there is none")  String pdLeader, long term, @Doc("the leader of each timestamp allocator, by its name")  Map<String, String> allocators, List<String> why, @Doc("the sentences that explain the election of each datacentre's " + "allocator")  Map<String, List<String>> allocatorWhy, List<String> next, @Doc("what each member waits for, if there is no PD leader")  Map<String, String> waiting, @Doc(value = "an item of 'member history'", type = "object, null")  Election election) implements TableView, RecordView {
+/** {@code explain leader}: who leads, why, and what will change. */
+public record LeaderExplanation(
+        String raftLeader,
+        @Doc("empty if there is none") String pdLeader,
+        long term,
+        @Doc("the leader of each timestamp allocator, by its name") Map<String, String> allocators,
+        List<String> why,
+        @Doc("the sentences that explain the election of each datacentre's " + "allocator")
+                Map<String, List<String>> allocatorWhy,
+        List<String> next,
+        @Doc("what each member waits for, if there is no PD leader") Map<String, String> waiting,
+        @Doc(value = "an item of 'member history'", type = "object, null") Election election)
+        implements TableView, RecordView {
     private static final String TERM = "--term";
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
     private static final long POLL_MILLIS = 250;
@@ -75,15 +79,16 @@ public record LeaderExplanation(String raftLeader, @Doc("empty if there is none"
                         POLL_MILLIS,
                         () -> read(connection, wanted),
                         found -> !found.settling());
-        call.show(result.explanation); if (result.explanation.pdLeader.isEmpty() && !result.settling()) {
+        call.show(result.explanation);
+        if (result.explanation.pdLeader.isEmpty() && !result.settling()) {
             call.note("start the missing members; if they are lost, run 'pdctl recover'");
         }
     }
 
     /** An explanation, and whether an election is about to change it. */
-private record Reading(LeaderExplanation explanation, boolean settling) {}
+    private record Reading(LeaderExplanation explanation, boolean settling) {}
 
-private static Reading read(Connection connection, String wanted) {
+    private static Reading read(Connection connection, String wanted) {
         MemberStates states = MemberStates.read(connection);
         List<Member> members = states.withRaftStates(connection);
         Member leader =
@@ -120,13 +125,19 @@ private static Reading read(Connection connection, String wanted) {
         }
         // A new leader writes its record after it has begun to serve.
         boolean unrecorded = election == null && serves && leader.raft() != null;
-        LeaderExplanation explanation = new LeaderExplanation(
-                leader == null ? "" : leader.name(),
-                pdLeader,
-                members.stream().mapToLong(Member::term).max().orElse(0),
-                allocators,
-                why(election, pdLeader, allocators), AllocatorReasons.read(connection, local), next, waiting, election); return new Reading(explanation,
-                pdLeader.isEmpty() ? states.majorityReachable() : unrecorded);
+        LeaderExplanation explanation =
+                new LeaderExplanation(
+                        leader == null ? "" : leader.name(),
+                        pdLeader,
+                        members.stream().mapToLong(Member::term).max().orElse(0),
+                        allocators,
+                        why(election, pdLeader, allocators),
+                        AllocatorReasons.read(connection, local),
+                        next,
+                        waiting,
+                        election);
+        return new Reading(
+                explanation, pdLeader.isEmpty() ? states.majorityReachable() : unrecorded);
     }
 
     private static List<String> why(
@@ -163,8 +174,6 @@ private static Reading read(Connection connection, String wanted) {
         }
         return found.orElse(null);
     }
-
-
 
     @Override
     public Table table() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -118,8 +119,7 @@ public final class LogCommand {
             }
         }
         List<List<String>> rows = new ArrayList<>();
-        levels.forEach((name, level) ->
-                rows.add(List.of(name, level == null ? "unknown" : level)));
+        levels.forEach((name, level) -> rows.add(List.of(name, level == null ? "unknown" : level)));
         call.show(
                 new TabularResponse(
                         Json.pretty(levels), tree -> new Table(List.of("NAME", "LEVEL"), rows)));
@@ -129,6 +129,10 @@ public final class LogCommand {
         }
     }
 
-@Doc(value = "Printed without arguments: the log level by member name; null if " + "the member did not respond.", type = "string, null")
-private interface Levels extends Map<String, String> {}
+    @Doc(
+            value =
+                    "Printed without arguments: the log level by member name; null if "
+                            + "the member did not respond.",
+            type = "string, null")
+    private interface Levels extends Map<String, String> {}
 }

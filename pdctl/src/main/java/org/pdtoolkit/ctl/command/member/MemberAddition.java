@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -25,6 +26,7 @@ import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerLinks;
 import org.pdtoolkit.ctl.model.ServerProgram;
+import org.pdtoolkit.ctl.render.Success;
 
 /** {@code member add}: adds a member to the Raft group and prints how to start it. */
 final class MemberAddition {
@@ -293,6 +295,10 @@ final class MemberAddition {
         return text;
     }
 
-@Doc(base = Success.class)
- private record Added(String name, @Doc("an unsigned 64-bit integer in decimal")  String memberId, boolean isLearner, @Doc("the settings to start the member with")  Map<String, String> config) {}
+    @Doc(base = Success.class)
+    private record Added(
+            String name,
+            @Doc("an unsigned 64-bit integer in decimal") String memberId,
+            boolean isLearner,
+            @Doc("the settings to start the member with") Map<String, String> config) {}
 }

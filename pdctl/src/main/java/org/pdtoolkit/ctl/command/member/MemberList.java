@@ -2,12 +2,11 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -22,9 +21,18 @@ import org.pdtoolkit.ctl.render.TableView;
 /** {@code member list}: the table of {@code member}, and JSON with one flat record per member. */
 record MemberList(PdClient client, MemberView view) implements TableView {
     @Doc("A field is null if pdctl could not read it.")
-private record Row(@Doc("empty if the member has never started")  String name, @Doc("an unsigned 64-bit integer")  @Unsigned long memberId, boolean isLeader, Boolean isLearner, Boolean health, List<String> clientUrls, String binaryVersion, @Doc("seconds since 1970")  Long startTimestamp, int leaderPriority) {}
+    private record Row(
+            @Doc("empty if the member has never started") String name,
+            @Doc("an unsigned 64-bit integer") @Unsigned long memberId,
+            boolean isLeader,
+            Boolean isLearner,
+            Boolean health,
+            List<String> clientUrls,
+            String binaryVersion,
+            @Doc("seconds since 1970") Long startTimestamp,
+            int leaderPriority) {}
 
-static CommandNode node() {
+    static CommandNode node() {
         return CommandNode.command(
                         "list", "Lists the members with their role and health.", MemberList::run)
                 .collectedWithoutLeader()
@@ -50,7 +58,21 @@ static CommandNode node() {
         List<Row> records = new ArrayList<>();
         for (MemberApi.Member member : members) {
             boolean unhealthy = known.isUnhealthy(member.id());
-            records.add(new Row(member.name(), member.memberId(), !member.name().isEmpty() && member.name().equals(list.leader()), known.membership() == null ? null : known.isLearner(member.id()), known.health() == null ? null : !unhealthy, member.clientUrls(), member.binaryVersion(), unhealthy ? null : Cancellation.orElse(() -> startTimestamp(member), null), member.leaderPriority())); } return Json.tree(records);
+            records.add(
+                    new Row(
+                            member.name(),
+                            member.memberId(),
+                            !member.name().isEmpty() && member.name().equals(list.leader()),
+                            known.membership() == null ? null : known.isLearner(member.id()),
+                            known.health() == null ? null : !unhealthy,
+                            member.clientUrls(),
+                            member.binaryVersion(),
+                            unhealthy
+                                    ? null
+                                    : Cancellation.orElse(() -> startTimestamp(member), null),
+                            member.leaderPriority()));
+        }
+        return Json.tree(records);
     }
 
     private Long startTimestamp(MemberApi.Member member) {

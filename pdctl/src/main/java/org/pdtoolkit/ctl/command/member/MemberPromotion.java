@@ -17,6 +17,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
+import org.pdtoolkit.ctl.render.Success;
 
 /** {@code member promote}: makes a learner a voter, once it has started and caught up. */
 final class MemberPromotion {

@@ -1,14 +1,13 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.pdtoolkit.api.Added;
 import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.api.AdminApi.Reload;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.Member;
 import org.pdtoolkit.api.MemberApi.Members;
@@ -54,10 +53,25 @@ final class MemberReload {
     }
 
     /** What is printed for one member. */
-@Doc("One entry for each member, also with --dry-run.")
+    @Doc("One entry for each member, also with --dry-run.")
     private record Row(
-            String name,@Doc(value = "valid is the success of --dry-run; unknown means that the response" + " was lost", oneOf = "reloaded, valid, rejected, unsupported, unreachable, unknown, " + "failed") String result,@Doc("the options that changed, and 'certificates' if a TLS file changed" + " since the last reload") List<String> applied,@Doc("the options whose new values take effect at the next start") List<String> needsRestart,
-            List<String> warnings,@Doc(type = "string, null") String error) {}
+            String name,
+            @Doc(
+                            value =
+                                    "valid is the success of --dry-run; unknown means that the response"
+                                            + " was lost",
+                            oneOf =
+                                    "reloaded, valid, rejected, unsupported, unreachable, unknown, "
+                                            + "failed")
+                    String result,
+            @Doc(
+                            "the options that changed, and 'certificates' if a TLS file changed"
+                                    + " since the last reload")
+                    List<String> applied,
+            @Doc("the options whose new values take effect at the next start")
+                    List<String> needsRestart,
+            List<String> warnings,
+            @Doc(type = "string, null") String error) {}
 
     private final Connection connection;
     private final boolean dryRun;

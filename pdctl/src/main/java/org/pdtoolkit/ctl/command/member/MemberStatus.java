@@ -1,9 +1,9 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -19,19 +19,22 @@ import org.pdtoolkit.ctl.render.TableView;
 /** {@code member status}: each member's own Raft state. */
 record MemberStatus(List<Row> members) implements TableView {
     /** One member. A field is null if the member or its program does not report it. */
-@Doc("Each member's own Raft state. A field that the member does not " + "report is null.")
+    @Doc("Each member's own Raft state. A field that the member does not " + "report is null.")
     record Row(
             String name,
             String role,
-            Long term,@Doc(type = "string, null") String vote,
+            Long term,
+            @Doc(type = "string, null") String vote,
             String raftLeader,
             Long lastContactMs,
             Long lastIndex,
             Long commitIndex,
             Long appliedIndex,
-            Long snapshotIndex,@Doc(type = "string, null") String storage,
+            Long snapshotIndex,
+            @Doc(type = "string, null") String storage,
             Boolean hasRegions,
-            Long regionCount,@Doc("why the member could not be read; otherwise empty") String problem) {
+            Long regionCount,
+            @Doc("why the member could not be read; otherwise empty") String problem) {
         static Row of(MemberStates states, Member member) {
             RaftApi.RaftState raft = member.raft();
             if (raft != null) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -29,6 +30,7 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.command.member.RunningMembers.Running;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerLinks;
+import org.pdtoolkit.ctl.render.Success;
 
 /**
  * {@code member update}: stores new peer URLs for members. Members that already run at their new
@@ -250,7 +252,12 @@ final class MemberUpdate {
         List<Moved> updated = new ArrayList<>();
         for (Listed member : changes(listed)) {
             text.append("Updated ").append(describe(member)).append(".\n");
-            updated.add(new Moved(member.name(), member.id(), member.peerUrls(), wanted.get(member.id())));
+            updated.add(
+                    new Moved(
+                            member.name(),
+                            member.id(),
+                            member.peerUrls(),
+                            wanted.get(member.id())));
         }
         call.show(
                 new Summary(
@@ -358,8 +365,9 @@ final class MemberUpdate {
         }
     }
 
-@Doc(base = Success.class)
- private record Updated(List<Moved> updated) {}
+    @Doc(base = Success.class)
+    private record Updated(List<Moved> updated) {}
 
-private record Moved(String name, String memberId, List<String> previousPeerUrls, List<String> peerUrls) {}
+    private record Moved(
+            String name, String memberId, List<String> previousPeerUrls, List<String> peerUrls) {}
 }

@@ -1,14 +1,12 @@
 package org.pdtoolkit.ctl.command.member;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.RecordView;
 import org.pdtoolkit.units.GoDuration;
 
 /** {@code ping}: measures the response time of a member. */
@@ -69,7 +67,5 @@ public final class PingCommand {
         public String raw() {
             return "time: " + GoDuration.formatNanos(nanoseconds) + "\n";
         }
-
-
     }
 }

@@ -5,18 +5,18 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TimeZone;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.LeaderRpc;
 import org.pdtoolkit.ctl.render.TableView;
@@ -178,7 +178,9 @@ public final class TsoCommand {
 
         @Override
         public Object tree() {
-            Instant time = Instant.ofEpochMilli(physicalMillis()); return Json.tree(new Tso(ts, "0x" + Long.toHexString(ts), physicalMillis(), logical(), time));
+            Instant time = Instant.ofEpochMilli(physicalMillis());
+            return Json.tree(
+                    new Tso(ts, "0x" + Long.toHexString(ts), physicalMillis(), logical(), time));
         }
 
         /** Formats the time like Go: {@code 2022-09-14 20:45:16.467 +0000 UTC}. */
@@ -229,5 +231,10 @@ public final class TsoCommand {
         }
     }
 
-private record Tso(@Doc("an unsigned 64-bit integer")  @Unsigned long tso, String hex, @Doc("milliseconds since 1970")  long physicalMs, long logical, Instant time) {}
+    private record Tso(
+            @Doc("an unsigned 64-bit integer") @Unsigned long tso,
+            String hex,
+            @Doc("milliseconds since 1970") long physicalMs,
+            long logical,
+            Instant time) {}
 }

@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.command.migrate;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -21,6 +21,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code migrate}: checks, plans and verifies a move between pd-server and pd-node. */
@@ -309,12 +310,24 @@ public final class MigrateCommand {
     private static void leader(Invocation call) {
         LiveCluster cluster = new LiveCluster(call);
         MemberStates.Member leader = cluster.confirmedLeader();
-        String members = cluster.members().stream().map(member -> member.label() + "=" + String.join(",", member.peerUrls())).collect(Collectors.joining(" "));
-String program = cluster.program().toString(); long term = leader.status().term();
-String line = String.join(" ", program, cluster.id(), leader.name(), "" + term, members);
-call.show(new Summary(line + "\n", new Leader(program, cluster.id(), leader.name(), term, members)));
+        String members =
+                cluster.members().stream()
+                        .map(member -> member.label() + "=" + String.join(",", member.peerUrls()))
+                        .collect(Collectors.joining(" "));
+        String program = cluster.program().toString();
+        long term = leader.status().term();
+        String line = String.join(" ", program, cluster.id(), leader.name(), "" + term, members);
+        call.show(
+                new Summary(
+                        line + "\n",
+                        new Leader(program, cluster.id(), leader.name(), term, members)));
     }
 
-@Doc(base = Success.class)
- private record Leader(String program, String clusterId, String leader, long term, @Doc("NAME=PEER_URLS of each member, separated by spaces")  String members) {}
+    @Doc(base = Success.class)
+    private record Leader(
+            String program,
+            String clusterId,
+            String leader,
+            long term,
+            @Doc("NAME=PEER_URLS of each member, separated by spaces") String members) {}
 }

@@ -8,10 +8,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.ConfigApi;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Resources;
@@ -23,6 +23,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.units.PdRelease;
 
 /** {@code migrate plan}: inserts the description of a cluster into {@code migrate.bash}. */
@@ -212,6 +213,6 @@ final class MigrationScript {
                 "fix or delete the member; 'pdctl migrate check' lists other obstacles");
     }
 
-@Doc(base = Success.class)
- record Plan(@Doc("the Bash script")  String script) {}
+    @Doc(base = Success.class)
+    record Plan(@Doc("the Bash script") String script) {}
 }

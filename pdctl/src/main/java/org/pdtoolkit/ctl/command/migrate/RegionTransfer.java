@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -18,6 +19,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.LeaderRpc;
+import org.pdtoolkit.ctl.render.Success;
 
 /**
  * {@code migrate save-regions} and {@code migrate load-regions}. A snapshot holds no regions, and
@@ -56,9 +58,7 @@ final class RegionTransfer {
         try {
             long count = new RegionFile(Path.of(name)).save(new LiveCluster(call));
             call.show(
-                    new Summary(
-                            count + " regions saved to file " + name + "\n",
-                            new Saved(count)));
+                    new Summary(count + " regions saved to file " + name + "\n", new Saved(count)));
         } catch (IOException | InvalidPathException e) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -143,6 +143,6 @@ final class RegionTransfer {
         uploadFailure = complete ? "" : "; the saved regions were not loaded: " + status;
     }
 
-@Doc(base = Success.class)
- record Saved(@Doc("the number of saved regions")  long regions) {}
+    @Doc(base = Success.class)
+    record Saved(@Doc("the number of saved regions") long regions) {}
 }

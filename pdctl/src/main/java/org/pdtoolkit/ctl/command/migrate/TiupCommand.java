@@ -5,11 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -18,6 +17,7 @@ import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.render.Success;
 
 /** {@code tiup}: makes TiUP install pd-toolkit as its component {@code pd} (ADR 0028). */
 public final class TiupCommand {
@@ -118,7 +118,12 @@ public final class TiupCommand {
                         : (call.isDryRun() ? ".\nWould pin " : ".\nPinned ")
                                 + name
                                 + " to it, so that upgrades keep pd-node.\n";
-        boolean published = needed && !call.isDryRun(); call.show(new Summary(text, new Published(mirror, archive.version(), archive.platform(), published, lines)));
+        boolean published = needed && !call.isDryRun();
+        call.show(
+                new Summary(
+                        text,
+                        new Published(
+                                mirror, archive.version(), archive.platform(), published, lines)));
     }
 
     private static boolean needsPublishing(
@@ -270,9 +275,14 @@ public final class TiupCommand {
         return "pdctl tiup publish " + ShellCommands.quoted(file.toString());
     }
 
-@Doc(base = Success.class)
- private record Published(String mirror, String version, String platform, @Doc("false in a dry run, or if the mirror already had the package")  boolean published, @Doc("the lines for the topology of a new cluster")  String topology) {}
+    @Doc(base = Success.class)
+    private record Published(
+            String mirror,
+            String version,
+            String platform,
+            @Doc("false in a dry run, or if the mirror already had the package") boolean published,
+            @Doc("the lines for the topology of a new cluster") String topology) {}
 
-@Doc(base = Success.class)
- private record Pinned(String message) {}
+    @Doc(base = Success.class)
+    private record Pinned(String message) {}
 }

@@ -5,14 +5,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Nullable;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberIdentity.History;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.render.Colors;
@@ -291,25 +293,83 @@ public final class Plan implements View {
         return new Table(List.of("MEMBER", "VOTER", "STATE", "LOG"), rows);
     }
 
-    public Object tree() {  return Json.tree(new Output(situation, summary, nodes.stream().map(Member::of).toList(), warnings, steps.stream().map(one -> new Task(one.state, one.text, one.commands)).toList(), situation == Situation.HEALTHY ? "" : check(), List.copyOf(findings), clusters.stream().map(Lineage::of).toList())); }
-
-
-
-
-
-
+    public Object tree() {
+        return Json.tree(
+                new Output(
+                        situation,
+                        summary,
+                        nodes.stream().map(Member::of).toList(),
+                        warnings,
+                        steps.stream()
+                                .map(one -> new Task(one.state, one.text, one.commands))
+                                .toList(),
+                        situation == Situation.HEALTHY ? "" : check(),
+                        List.copyOf(findings),
+                        clusters.stream().map(Lineage::of).toList()));
+    }
 
     private static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-record Output(Situation situation, String summary, List<Member> members, List<String> warnings, List<Task> steps, @Doc("the command to run after the steps; empty if healthy")  String check, List<Finding> findings, @Doc("Ids are unsigned decimals. A string is empty if its value is " + "unknown.")  List<Lineage> histories) {}
+    record Output(
+            Situation situation,
+            String summary,
+            List<Member> members,
+            List<String> warnings,
+            List<Task> steps,
+            @Doc("the command to run after the steps; empty if healthy") String check,
+            List<Finding> findings,
+            @Doc("Ids are unsigned decimals. A string is empty if its value is " + "unknown.")
+                    List<Lineage> histories) {}
 
-private record Task(State state, String text, List<String> commands) {}
+    private record Task(State state, String text, List<String> commands) {}
 
-private record Lineage(String id, String predecessor, @Doc(oneOf = ", bootstrap, restore, forced, upgrade")  String origin, String started, String raftClusterId, String clusterId, boolean serves, List<Member> members) {
-static Lineage of(Cluster cluster) { History history = cluster.history(); return new Lineage(history.id(), history.predecessor(), history.origin(), Objects.toString(history.started(), ""), cluster.group().raftClusterId(), cluster.group().clusterId(), cluster.hasQuorum(), cluster.nodes().stream().map(Member::of).toList()); } }
+    private record Lineage(
+            String id,
+            String predecessor,
+            @Doc(oneOf = ", bootstrap, restore, forced, upgrade") String origin,
+            String started,
+            String raftClusterId,
+            String clusterId,
+            boolean serves,
+            List<Member> members) {
+        static Lineage of(Cluster cluster) {
+            History history = cluster.history();
+            return new Lineage(
+                    history.id(),
+                    history.predecessor(),
+                    history.origin(),
+                    Objects.toString(history.started(), ""),
+                    cluster.group().raftClusterId(),
+                    cluster.group().clusterId(),
+                    cluster.hasQuorum(),
+                    cluster.nodes().stream().map(Member::of).toList());
+        }
+    }
 
-private record Member(String name, boolean learner, @Doc(oneOf = "leader, follower, learner, leaderless, unknown, unreachable, " + "stopped")  String state, @Nullable Long lastLogTerm, @Nullable Long lastLogIndex, @Doc("the client URL at which the member responds; otherwise empty")  String address, @Doc("why the member is unreachable; otherwise empty")  String problem) {
-static Member of(Node node) { boolean exact = node.log() != null && node.log().exact(); return new Member(node.name(), node.learner(), node.state(), exact ? node.log().lastTerm() : null, exact ? node.log().lastIndex() : null, node.address(), node.problem()); } }
+    private record Member(
+            String name,
+            boolean learner,
+            @Doc(
+                            oneOf =
+                                    "leader, follower, learner, leaderless, unknown, unreachable, "
+                                            + "stopped")
+                    String state,
+            @Nullable Long lastLogTerm,
+            @Nullable Long lastLogIndex,
+            @Doc("the client URL at which the member responds; otherwise empty") String address,
+            @Doc("why the member is unreachable; otherwise empty") String problem) {
+        static Member of(Node node) {
+            boolean exact = node.log() != null && node.log().exact();
+            return new Member(
+                    node.name(),
+                    node.learner(),
+                    node.state(),
+                    exact ? node.log().lastTerm() : null,
+                    exact ? node.log().lastIndex() : null,
+                    node.address(),
+                    node.problem());
+        }
+    }
 }

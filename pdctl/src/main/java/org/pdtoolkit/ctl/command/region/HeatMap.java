@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.region;
 
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -141,13 +141,31 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
     /** The JSON output. Only the rows are a top-level list, so that JSONL has a line each. */
     record Output(@Doc("write or read") String by, TimeAxis time, List<OutputRow> rows) {}
 
-    private record TimeAxis(@Doc(format = "date-time") String since,@Doc(format = "date-time") String until,@Doc("the length of a column; 0 if there are no samples") long stepSeconds,@Doc(value = "the start of each column", format = "date-time") List<String> columns,@Doc("the periods without samples, or with incomplete ones") List<MissingPeriod> missing) {}
+    private record TimeAxis(
+            @Doc(format = "date-time") String since,
+            @Doc(format = "date-time") String until,
+            @Doc("the length of a column; 0 if there are no samples") long stepSeconds,
+            @Doc(value = "the start of each column", format = "date-time") List<String> columns,
+            @Doc("the periods without samples, or with incomplete ones")
+                    List<MissingPeriod> missing) {}
 
-    private record MissingPeriod(@Doc(format = "date-time") String since,@Doc(format = "date-time") String until, String reason) {}
+    private record MissingPeriod(
+            @Doc(format = "date-time") String since,
+            @Doc(format = "date-time") String until,
+            String reason) {}
 
     /** A row of the JSON output, with null for a cell without data. */
-    private record OutputRow(@Doc("in hex") String startKey,@Doc("in hex; empty for the end of the key space") String endKey,
-            String label,@Doc("an estimate of the number of regions") long regions,@Doc(value = "for each column, the peak rate of the busiest region; null if " + "unknown", type = "integer, null") List<Object> bytesPerSecond) {}
+    private record OutputRow(
+            @Doc("in hex") String startKey,
+            @Doc("in hex; empty for the end of the key space") String endKey,
+            String label,
+            @Doc("an estimate of the number of regions") long regions,
+            @Doc(
+                            value =
+                                    "for each column, the peak rate of the busiest region; null if "
+                                            + "unknown",
+                            type = "integer, null")
+                    List<Object> bytesPerSecond) {}
 
     Object tree() {
         List<MissingPeriod> missing =

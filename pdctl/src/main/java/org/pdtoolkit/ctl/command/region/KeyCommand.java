@@ -1,16 +1,17 @@
 package org.pdtoolkit.ctl.command.region;
 
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Named;
+import org.pdtoolkit.api.Omitted;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.keys.Keys;
+import org.pdtoolkit.ctl.render.RecordView;
 import org.pdtoolkit.ctl.render.SafeText;
-import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.tidb.KeyName;
 
 /** {@code key KEY}: converts a key between formats, and names its table on a terminal. */
@@ -48,7 +49,12 @@ public final class KeyCommand {
         boolean plain = typed != null && typed.couldBePlainText() && !call.names().isOn();
         byte[] key = plain ? Keys.parse(text, notation) : KeyArgument.parse(call, text, notation);
         String name = call.names().nameOf(Bytes.wrap(key));
-        call.show(new Forms(HexFormat.of().withUpperCase().formatHex(key), Keys.escape(key), KeyText.of(key), name));
+        call.show(
+                new Forms(
+                        HexFormat.of().withUpperCase().formatHex(key),
+                        Keys.escape(key),
+                        KeyText.of(key),
+                        name));
         if (plain && "table".equals(notation)) {
             call.note("'" + text + "' was read as plain bytes; for the table, pass --names");
         }
@@ -59,6 +65,17 @@ public final class KeyCommand {
         }
     }
 
-    private record Forms(String hex, @Doc("backslash-escaped, as in TiKV's logs")  String encode, @Doc("t45_r7 for row 7 of table 45; same as encode for other keys")  @Named("table") String notation, @Doc("with --names: shop.orders row 7, if TiDB knows the table")  @Omitted String name) implements RecordView {
-@Override public String raw() { return "hex:    %s\nencode: %s\ntable:  %s\n".formatted(hex, encode, notation) + (name.isEmpty() ? "" : "name:   " + SafeText.oneLine(name) + "\n"); } }
+    private record Forms(
+            String hex,
+            @Doc("backslash-escaped, as in TiKV's logs") String encode,
+            @Doc("t45_r7 for row 7 of table 45; same as encode for other keys") @Named("table")
+                    String notation,
+            @Doc("with --names: shop.orders row 7, if TiDB knows the table") @Omitted String name)
+            implements RecordView {
+        @Override
+        public String raw() {
+            return "hex:    %s\nencode: %s\ntable:  %s\n".formatted(hex, encode, notation)
+                    + (name.isEmpty() ? "" : "name:   " + SafeText.oneLine(name) + "\n");
+        }
+    }
 }

@@ -17,6 +17,7 @@ import org.pdtoolkit.ctl.text.TimeParser;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.ctl.timeline.EventFilter;
+import org.pdtoolkit.ctl.timeline.EventRecord;
 import org.pdtoolkit.ctl.timeline.Gap;
 import org.pdtoolkit.ctl.timeline.RegionHistory;
 import org.pdtoolkit.ctl.timeline.Timeline;

@@ -3,15 +3,14 @@ package org.pdtoolkit.ctl.command.region;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Nullable;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.RegionApi.RegionInfo;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -81,7 +80,8 @@ final class TiflashKeys {
                 break;
             }
         } while (!from.isEmpty());
-        String took = GoDuration.formatNanos(System.nanoTime() - begin); call.show(View.body(Json.pretty(new Scan(count, took, results.size(), results))));
+        String took = GoDuration.formatNanos(System.nanoTime() - begin);
+        call.show(View.body(Json.pretty(new Scan(count, took, results.size(), results))));
     }
 
     /**
@@ -100,16 +100,34 @@ final class TiflashKeys {
     }
 
     private static Result result(Invocation call, RegionInfo region, RegionInfo next) {
-String status = "merge_skipped"; String failure = null;
-if (call.flag("--auto-fix")) { Merge merge = new Merge("merge-region", region.id(), next.id());
-try { call.client().call("merge the regions", SchedulingApi.ADD_OPERATOR, merge); status = "merge_request_sent"; } catch (CtlException e) { status = "merge_failed"; failure = e.getMessage(); } }
-return new Result(region.id(), region.endKey(), table(region), status, failure); }
+        String status = "merge_skipped";
+        String failure = null;
+        if (call.flag("--auto-fix")) {
+            Merge merge = new Merge("merge-region", region.id(), next.id());
+            try {
+                call.client().call("merge the regions", SchedulingApi.ADD_OPERATOR, merge);
+                status = "merge_request_sent";
+            } catch (CtlException e) {
+                status = "merge_failed";
+                failure = e.getMessage();
+            }
+        }
+        return new Result(region.id(), region.endKey(), table(region), status, failure);
+    }
 
-private record Merge(String name, @Unsigned long sourceRegionId, @Unsigned long targetRegionId) {}
+    private record Merge(
+            String name, @Unsigned long sourceRegionId, @Unsigned long targetRegionId) {}
 
-private record Scan(@Doc("the number of regions scanned")  int scanCount, @Doc("such as 12.5ms")  String scanDuration, int count, List<Result> results) {}
+    private record Scan(
+            @Doc("the number of regions scanned") int scanCount,
+            @Doc("such as 12.5ms") String scanDuration,
+            int count,
+            List<Result> results) {}
 
-private record Result(@Unsigned long regionId, @Doc("the region's end key in hex")  String key, long tableId, @Doc(oneOf = "merge_skipped, merge_request_sent, merge_failed")  String status, @Doc("why the merge failed")  @Nullable String description) {}
-
-
+    private record Result(
+            @Unsigned long regionId,
+            @Doc("the region's end key in hex") String key,
+            long tableId,
+            @Doc(oneOf = "merge_skipped, merge_request_sent, merge_failed") String status,
+            @Doc("why the merge failed") @Nullable String description) {}
 }

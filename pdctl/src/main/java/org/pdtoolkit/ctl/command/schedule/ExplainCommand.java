@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.schedule;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;

@@ -2,8 +2,7 @@ package org.pdtoolkit.ctl.command.snapshot;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -12,6 +11,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code snapshot save}: backs up the replicated data of a running cluster. */
@@ -82,7 +82,14 @@ public final class SnapshotCommand {
                         call.client(DATA_TIMEOUT).connection(),
                         source.endpoint(),
                         fenced == null ? () -> {} : fenced::requireUnchanged);
-        Saved details = new Saved(target.toString(), download.bytes(), digest, source.endpoint().toString(), source.revision(), source.stale());
+        Saved details =
+                new Saved(
+                        target.toString(),
+                        download.bytes(),
+                        digest,
+                        source.endpoint().toString(),
+                        source.revision(),
+                        source.stale());
         call.show(
                 new Summary(
                         "Saved "
@@ -94,6 +101,12 @@ public final class SnapshotCommand {
                         details));
     }
 
-@Doc(base = Success.class)
- private record Saved(String file, long bytes, @Doc("the SHA-256 of the file without its last 32 bytes")  String checksum, String endpoint, @Doc("the snapshot has at least this revision")  long revision, @Doc("whether the member failed the linearizable read")  boolean stale) {}
+    @Doc(base = Success.class)
+    private record Saved(
+            String file,
+            long bytes,
+            @Doc("the SHA-256 of the file without its last 32 bytes") String checksum,
+            String endpoint,
+            @Doc("the snapshot has at least this revision") long revision,
+            @Doc("whether the member failed the linearizable read") boolean stale) {}
 }

@@ -4,10 +4,11 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Named;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.api.StoreApi;
@@ -18,7 +19,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
 import org.pdtoolkit.ctl.model.StoreStatus;
-import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.RecordView;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.store.Store;
@@ -86,7 +87,7 @@ public final class LabelCommand {
                 RegionScan.list(call.client().call("get the regions", RegionApi.REGIONS).body());
         List<String> keys = RegionStates.locationLabels(call.client());
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
-        Map<String, Long> counts =  new TreeMap<>();
+        Map<String, Long> counts = new TreeMap<>();
         Map<String, String> labels = new TreeMap<>(Comparator.comparing(BigInteger::new));
         for (Region region : regions) {
             int level = Isolation.level(region, stores::get, keys);
@@ -101,7 +102,13 @@ public final class LabelCommand {
         call.show(new IsolationView(counts, labels));
     }
 
-    private record IsolationView(@Doc("the number of regions by isolation level (a label, or none)")  @Named("label-count") Map<String, Long> counts, @Doc("the isolation level by region id")  @Named("region-map") Map<String, String> regions) implements RecordView {
+    private record IsolationView(
+            @Doc("the number of regions by isolation level (a label, or none)")
+                    @Named("label-count")
+                    Map<String, Long> counts,
+            @Doc("the isolation level by region id") @Named("region-map")
+                    Map<String, String> regions)
+            implements RecordView {
         @Override
         public String raw() {
             return "label-count:" + goMap(counts) + ",region-map:" + goMap(regions) + "\n";
@@ -112,7 +119,5 @@ public final class LabelCommand {
             map.forEach((key, value) -> entries.add(key + ":" + value));
             return "map[" + String.join(" ", entries) + "]";
         }
-
-
     }
 }

@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.command.store;
 
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.Nullable;
 import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -201,16 +201,23 @@ final class RollingRestart {
     }
 
     /** The outcome for one store. A dry run has the reason, and a restart its duration. */
-    private record Result(@Doc("stores with the same step restart together") int step,
+    private record Result(
+            @Doc("stores with the same step restart together") int step,
             @Unsigned long storeId,
-            String address,@Doc(oneOf = "restarted, would restart, not safe") String result,@Doc(oneOf = "tikv, tiflash, tiflash_compute") String engine,@Doc("the duration of the step; absent in a dry run") @Nullable Long seconds,@Doc("why the step is not safe; only in a dry run") @Nullable String reason) {
+            String address,
+            @Doc(oneOf = "restarted, would restart, not safe") String result,
+            @Doc(oneOf = "tikv, tiflash, tiflash_compute") String engine,
+            @Doc("the duration of the step; absent in a dry run") @Nullable Long seconds,
+            @Doc("why the step is not safe; only in a dry run") @Nullable String reason) {
         Result(int step, StoreStatus store, String result, String reason, Long seconds) {
             this(
                     step,
                     store.id(),
                     store.address(),
                     result,
-                    store.info().kind().engine(), seconds, reason);
+                    store.info().kind().engine(),
+                    seconds,
+                    reason);
         }
     }
 
@@ -240,6 +247,6 @@ final class RollingRestart {
         return OutageVerdict.storeNames(ids(stores));
     }
 
-@Doc("The stores of a completed restart or, with --dry-run, of the " + "planned one.")
-record Output(List<Result> stores) {}
+    @Doc("The stores of a completed restart or, with --dry-run, of the " + "planned one.")
+    record Output(List<Result> stores) {}
 }

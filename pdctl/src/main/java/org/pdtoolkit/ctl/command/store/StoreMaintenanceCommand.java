@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.store;
 
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.client.ShutdownGuard;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
 import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Durations;
 import org.pdtoolkit.ctl.text.Times;
@@ -99,9 +100,9 @@ final class StoreMaintenanceCommand {
                 .example(END);
     }
 
-    private record Output(@Doc("the stores in maintenance")  List<Row> stores) {}
+    private record Output(@Doc("the stores in maintenance") List<Row> stores) {}
 
-private static void list(Invocation call) {
+    private static void list(Invocation call) {
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
         List<Row> rows =
                 StoreMaintenance.of(call.client()).list().values().stream()
@@ -109,15 +110,19 @@ private static void list(Invocation call) {
                         .toList();
         call.show(
                 new TabularResponse(
-                        Json.pretty(new Output(rows)),
-                        tree -> table(rows, call.client().now())));
+                        Json.pretty(new Output(rows)), tree -> table(rows, call.client().now())));
     }
 
     /** A store in maintenance. Its record may have been removed meanwhile. */
     private record Row(
             @Unsigned long storeId,
-            String address,@Doc("PD's state_name; empty if the store's record was removed") String state,
-            long leaderCount,@Doc("whether the start time has changed since the begin") boolean restarted,@Doc(format = "date-time") String since,@Doc(value = "null on pd-server", type = "string, null", format = "date-time") String expires,
+            String address,
+            @Doc("PD's state_name; empty if the store's record was removed") String state,
+            long leaderCount,
+            @Doc("whether the start time has changed since the begin") boolean restarted,
+            @Doc(format = "date-time") String since,
+            @Doc(value = "null on pd-server", type = "string, null", format = "date-time")
+                    String expires,
             String who) {
         static Row of(Entry entry, StoreStatus store) {
             boolean known = store != null;

@@ -40,7 +40,7 @@ public final class TableCommand {
     public static CommandNode node() {
         return CommandNode.command("table", "Lists TiDB's tables, or shows one.", TableCommand::run)
                 .readsBundle()
-                .schema(Object.class)
+                .schema(TableList.Item[].class)
                 .about(
                         "To keep a table's leaders in a zone, use a placement policy in TiDB;"
                                 + " 'pdctl help placement' has the SQL.")

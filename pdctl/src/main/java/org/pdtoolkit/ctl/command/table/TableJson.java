@@ -1,152 +1,139 @@
 package org.pdtoolkit.ctl.command.table;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
-import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Unsigned;
+import org.pdtoolkit.api.Unwrapped;
 import org.pdtoolkit.ctl.tidb.TableInfo;
-import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.ctl.tidb.Usage;
 
 /** The JSON of {@code table DB.TABLE}. */
-final class TableJson {
-    private TableJson() {}
-
-    static Map<String, Object> of(TableInfo table, TableParts parts, TablePlacement placement) {
-        Map<String, Object> json = UsageText.json(UsageText.json(table), parts.total());
-        json.put("policy", table.policy());
-        json.put("rows", UsageText.json(object(), parts.rows()));
-        json.put(
-                "indexes",
-                list(
-                        parts.indexes(),
-                        (index, usage) ->
-                                UsageText.json(
-                                        object(
-                                                "name",
-                                                index.name(),
-                                                "id",
-                                                index.id(),
-                                                "global",
-                                                index.global()),
-                                        usage)));
-        json.put(
-                "partitions",
-                list(
-                        parts.partitions(),
-                        (one, usage) ->
-                                UsageText.json(
-                                        object(
-                                                "name",
-                                                one.name(),
-                                                "id",
-                                                one.id(),
-                                                "policy",
-                                                one.policy()),
-                                        usage)));
-        addPlacement(json, table, placement);
-        addRegions(json, placement);
-        return json;
+public record TableJson(
+        @Doc(value = "null without a name from TiDB", type = "string, null") String database,
+        @Unwrapped Name name,
+        @Unwrapped Totals total,
+        String policy,
+        Totals rows,
+        List<Index> indexes,
+        List<Partition> partitions,
+        List<Store> stores,
+        List<Zone> zones,
+        List<Rule> rules,
+        Tiflash tiflash,
+        long unhealthyRegions,
+        @Doc("those of them that have no quorum") long unavailableRegions,
+        @Doc("at most 100") List<Unhealthy> unhealthy,
+        List<Hot> hot) {
+    record Name(
+            @Doc(value = "null without a name from TiDB", type = "string, null", required = true)
+                    String table,
+            @Doc(required = true) long id) {
+        Name(TableInfo table) {
+            this(table.name().isEmpty() ? null : table.name(), table.id());
+        }
     }
 
-    private static void addPlacement(
-            Map<String, Object> json, TableInfo table, TablePlacement placement) {
-        json.put(
-                "stores",
+    record Totals(
+            long sizeMib,
+            long keys,
+            long regions,
+            @Doc("regions that also hold other keys, and count in full") long sharedRegions,
+            @Doc("regions without a heartbeat, whose size and load are unknown")
+                    long unreportedRegions,
+            long writeBytesPerSecond,
+            long readBytesPerSecond) {
+        Totals(Usage usage) {
+            this(
+                    usage.sizeMib(),
+                    usage.keys(),
+                    usage.regions(),
+                    usage.shared(),
+                    usage.unreported(),
+                    usage.write(),
+                    usage.read());
+        }
+    }
+
+    record Index(String name, long id, boolean global, @Unwrapped Totals totals) {
+        Index(TableInfo.Index index, Usage usage) {
+            this(index.name(), index.id(), index.global(), new Totals(usage));
+        }
+    }
+
+    record Partition(String name, long id, String policy, @Unwrapped Totals totals) {
+        Partition(TableInfo.Partition one, Usage usage) {
+            this(one.name(), one.id(), one.policy(), new Totals(usage));
+        }
+    }
+
+    record Store(
+            @Unsigned long id,
+            String address,
+            String zone,
+            boolean tiflash,
+            @Unwrapped TablePlacement.Share share) {}
+
+    record Zone(String zone, @Unwrapped TablePlacement.Share share) {}
+
+    record Rule(String groupId, String id, String requires, long regions, long unmetRegions) {}
+
+    record Tiflash(long replicas, boolean available, long regions) {}
+
+    record Unhealthy(@Unsigned long regionId, String problem) {}
+
+    record Hot(@Unsigned long regionId, String kind, long bytesPerSecond) {}
+
+    static TableJson of(TableInfo table, TableParts parts, TablePlacement placement) {
+        return new TableJson(
+                database(table),
+                new Name(table),
+                new Totals(parts.total()),
+                table.policy(),
+                new Totals(parts.rows()),
+                list(parts.indexes(), Index::new),
+                list(parts.partitions(), Partition::new),
                 list(
                         placement.stores,
                         (id, share) ->
-                                object(
-                                        "id",
-                                        StoreStatus.json(id),
-                                        "address",
+                                new Store(
+                                        id,
                                         placement.address(id),
-                                        "zone",
                                         placement.zone(id),
-                                        "tiflash",
                                         placement.isTiflash(id),
-                                        "leaders",
-                                        share.leaders(),
-                                        "peers",
-                                        share.peers())));
-        json.put(
-                "zones",
-                list(
-                        placement.zones(),
-                        (zone, share) ->
-                                object(
-                                        "zone",
-                                        zone,
-                                        "leaders",
-                                        share.leaders(),
-                                        "peers",
-                                        share.peers())));
-        json.put(
-                "rules",
+                                        share)),
+                list(placement.zones(), Zone::new),
                 list(
                         placement.rules(),
                         (rule, count) ->
-                                object(
-                                        "group_id",
+                                new Rule(
                                         rule.groupId(),
-                                        "id",
                                         rule.id(),
-                                        "requires",
                                         TableReport.requirement(rule),
-                                        "regions",
                                         count.regions(),
-                                        "unmet_regions",
-                                        count.unmet())));
-        json.put(
-                "tiflash",
-                object(
-                        "replicas",
+                                        count.unmet())),
+                new Tiflash(
                         table.tiflashReplicas(),
-                        "available",
                         table.tiflashAvailable(),
-                        "regions",
-                        placement.tiflashRegions));
-    }
-
-    private static void addRegions(Map<String, Object> json, TablePlacement placement) {
-        json.put("unhealthy_regions", placement.unhealthyCount);
-        json.put("unavailable_regions", placement.unavailableCount);
-        json.put(
-                "unhealthy",
+                        placement.tiflashRegions),
+                placement.unhealthyCount,
+                placement.unavailableCount,
                 placement.unhealthy().stream()
-                        .map(one -> object("region_id", id(one.region()), "problem", one.text()))
-                        .toList());
-        json.put(
-                "hot",
+                        .map(one -> new Unhealthy(one.region().id(), one.text()))
+                        .toList(),
                 placement.hot.stream()
-                        .map(one ->
-                                object(
-                                        "region_id",
-                                        id(one.region()),
-                                        "kind",
-                                        one.kind(),
-                                        "bytes_per_second",
-                                        Math.round(one.rate())))
+                        .map(one -> new Hot(one.region().id(), one.kind(), Math.round(one.rate())))
                         .toList());
     }
 
-    private static JsonNumber id(Region region) {
-        return new JsonNumber(Long.toUnsignedString(region.id()));
+    static String database(TableInfo table) {
+        return table.name().isEmpty() ? null : table.database();
     }
 
-    private static <K, V> List<Object> list(Map<K, V> items, BiFunction<K, V, Object> json) {
+    private static <K, V, R> List<R> list(Map<K, V> items, BiFunction<K, V, R> json) {
         return items.entrySet().stream()
                 .map(item -> json.apply(item.getKey(), item.getValue()))
                 .toList();
-    }
-
-    /** Returns an object from alternating names and values. */
-    private static Map<String, Object> object(Object... fields) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        for (int i = 0; i < fields.length; i += 2) {
-            json.put(fields[i].toString(), fields[i + 1]);
-        }
-        return json;
     }
 }

@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.table;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +9,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.Nullable;
+import org.pdtoolkit.api.Unwrapped;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -232,23 +235,8 @@ final class TableList implements TableView {
         return first(selection.onlyDatabases() ? databases : tables, Integer.MAX_VALUE);
     }
 
-    @Override
     public Object tree() {
-        List<Object> items = new ArrayList<>();
-        for (Row row : selected()) {
-            Map<String, Object> json =
-                    row.table() == null
-                            ? new TreeMap<>(Map.of("database", row.label(), "tables", row.tables()))
-                            : UsageText.json(row.table());
-            if (selection.partitions()) {
-                json.put("partition", row.partition());
-            }
-            if (selection.indexes()) {
-                json.put("index", row.index());
-            }
-            items.add(UsageText.json(new LinkedHashMap<>(json), row.usage()));
-        }
-        return items;
+        return Json.tree(selected().stream().map(this::item).toList());
     }
 
     @Override
@@ -349,4 +337,34 @@ final class TableList implements TableView {
             remarks.add("not shown: " + Words.count(hidden, noun) + "; see " + way);
         }
     }
+
+    private Item item(Row row) {
+        TableInfo table = row.table();
+        return new Item(
+                table == null ? row.label() : TableJson.database(table),
+                table == null ? null : new TableJson.Name(table),
+                table == null ? row.tables() : null,
+                selection.partitions() ? new InPartition(row.partition()) : null,
+                selection.indexes() ? new InIndex(row.index()) : null,
+                new TableJson.Totals(row.usage()));
+    }
+
+    @Doc(
+            "With --databases, an item has database and the number of its "
+                    + "tables instead of table and id.")
+    record Item(
+            @Doc(value = "null without a name from TiDB", type = "string, null") String database,
+            @Unwrapped @Nullable TableJson.Name name,
+            @Nullable Integer tables,
+            @Unwrapped @Nullable InPartition partition,
+            @Unwrapped @Nullable InIndex index,
+            @Unwrapped TableJson.Totals totals) {}
+
+    private record InPartition(
+            @Doc(value = "with --partitions; null outside a partition", type = "string, null")
+                    String partition) {}
+
+    private record InIndex(
+            @Doc(value = "with --indexes; null for the rows", type = "string, null")
+                    String index) {}
 }

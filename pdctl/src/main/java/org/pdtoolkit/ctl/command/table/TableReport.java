@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.RegionText;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.preview.RuleCheck;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -31,7 +32,7 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
 
     @Override
     public Object tree() {
-        return TableJson.of(info, parts, placement);
+        return Json.tree(TableJson.of(info, parts, placement));
     }
 
     @Override
