@@ -280,7 +280,8 @@ class ListShapeTest {
                 {"as_peer":{"1":{"statistics":[{"region_id":7,"flow_bytes":1},
                 {"region_id":8,"flow_bytes":2}]}}}
                 """;
-        try (PdServer pd = PdServer.abbreviated().on("GET /pd/api/v1/hotspot/regions/write", 200, hot)) {
+        try (PdServer pd =
+                PdServer.abbreviated().on("GET /pd/api/v1/hotspot/regions/write", 200, hot)) {
             assertEquals(
                     "region,bytes_s\n8,2\n7,1\n",
                     run(pd, "hot write -o csv --columns region,bytes_s"));

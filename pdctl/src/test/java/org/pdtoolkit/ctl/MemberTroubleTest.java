@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl;
 
-import org.pdtoolkit.api.RaftApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,8 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Tests commands while a member is cut off, down or being replaced. */
@@ -52,7 +51,10 @@ class MemberTroubleTest {
         second.on(API + "members", 200, members("pd2"))
                 .on(API + "health", 200, "[]")
                 .on(API + "stores", 500, "ErrNotBootstrapped")
-                .on("GET " + RaftApi.IDENTITY.path(), 200, "{\"cluster_id\":\"7312605321862345678\"}");
+                .on(
+                        "GET " + RaftApi.IDENTITY.path(),
+                        200,
+                        "{\"cluster_id\":\"7312605321862345678\"}");
         // The reader leaves once it has seen the note.
         OutputStream screen =
                 new OutputStream() {

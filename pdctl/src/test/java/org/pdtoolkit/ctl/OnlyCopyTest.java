@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl;
 
-import org.pdtoolkit.api.RaftApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.model.MemberIdentity;
 
 /** Tests pdctl's advice while the damaged pd1 runs beside an empty cluster of pd2 and pd3. */
 class OnlyCopyTest {

@@ -126,7 +126,8 @@ class RegionMapTest {
             String key = i == 0 ? "" : Integer.toHexString(FIRST_KEY + i);
             body.append(region(key, 1 + i % 2, i % 96, i % 7));
         }
-        try (PdServer large = PdServer.abbreviated().on("GET /pd/api/v1/regions", 200, body + "]}")) {
+        try (PdServer large =
+                PdServer.abbreviated().on("GET /pd/api/v1/regions", 200, body + "]}")) {
             // Raise the timeout, because so many regions can take long on a busy machine.
             String words = "--timeout 5m region map --by " + by + " -u " + large.url();
             Cli cli = Cli.onTerminal(columns, words.split(" "));

@@ -60,7 +60,10 @@ final class RestartableStores implements AutoCloseable {
                     case "GET regions/store/1", "GET regions/store/2" -> "{\"regions\":[]}";
                     default -> "{}";
                 };
-        byte[] bytes = Abbreviated.response(exchange.getRequestMethod() + " " + exchange.getRequestURI(), body).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes =
+                Abbreviated.response(
+                                exchange.getRequestMethod() + " " + exchange.getRequestURI(), body)
+                        .getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.sendResponseHeaders(200, bytes.length);
         exchange.getResponseBody().write(bytes);

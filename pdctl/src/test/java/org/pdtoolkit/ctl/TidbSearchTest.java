@@ -26,7 +26,8 @@ class TidbSearchTest {
                     + "\"table_info\":{\"id\":45,\"name\":{\"O\":\"orders\"}}}";
 
     private final EtcdServer pd = new EtcdServer();
-    private final PdServer tidb = PdServer.abbreviated().on("GET /status", 200, "{\"version\":\"8\"}");
+    private final PdServer tidb =
+            PdServer.abbreviated().on("GET /status", 200, "{\"version\":\"8\"}");
     private final PdServer other = PdServer.abbreviated();
 
     @AfterEach

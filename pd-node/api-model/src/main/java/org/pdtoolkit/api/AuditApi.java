@@ -34,9 +34,7 @@ public final class AuditApi {
      * @param missed how many records were dropped before this one
      * @param intact whether the record matches the hash in the next record
      */
-    @Doc(
-            "An audit record. A list has the newest first. A damaged record has"
-                    + " only number and intact.")
+    @Doc("A list has the newest first. A damaged audit record has only number and intact.")
     public record Entry(
             @Doc(required = true) @Omitted long number,
             @Doc(format = "date-time") @Added String time,

@@ -172,9 +172,7 @@ public final class ConfigApi {
     }
 
     /** The label that names a store's site, and its values for the two sites. */
-    @Doc(
-            "Also has primary-replicas, dr-replicas, wait-store-timeout, "
-                    + "wait-recover-timeout and pause-region-split.")
+    @Doc("Also has the numbers of replicas, the timeouts and pause-region-split.")
     public record Sites(@Named("label-key") String labelKey, String primary, String dr) {}
 
     /**

@@ -30,7 +30,7 @@ public final class OutageApi {
             long regions,
             @Doc("the regions with a peer on these stores") long affectedRegions,
             List<Problem> problems,
-            @Doc("the stores relied on that have sent no heartbeat since the check " + "started")
+            @Doc("the stores relied on that have sent no heartbeat since the check started")
                     @Unsigned
                     List<Long> unconfirmedStoreIds,
             @Doc("the state of dr-auto-sync; absent in majority mode") @Omitted String drState,
@@ -67,8 +67,7 @@ public final class OutageApi {
     public record Problem(
             @Doc("such as majority, store_down or pending_peer") String cause,
             String message,
-            @Doc("the number of regions, or of key ranges for holes; 0 for " + "pd_members")
-                    long count,
+            @Doc("the number of regions, or of key ranges for holes; 0 for pd_members") long count,
             @Doc("the other stores at fault") @Unsigned List<Long> storeIds,
             @Doc("at most 100") List<Example> examples) {
         static Problem of(OutageVerdict.Problem problem) {

@@ -43,8 +43,7 @@ public final class RaftApi {
             long leaderlessMs,
             long claimMs,
             long prepareMs,
-            @Doc("from the last contact with the previous leader until its loss was " + "noticed")
-                    @Added
+            @Doc("from the last contact with the previous leader until its loss was noticed") @Added
                     long detectionMs,
             @Added long omittedRounds,
             @Added List<VoteRound> rounds) {

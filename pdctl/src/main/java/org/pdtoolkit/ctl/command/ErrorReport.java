@@ -18,24 +18,18 @@ import org.pdtoolkit.ctl.render.WordWrap;
  * Prints a failure to standard error, as JSON if the output format is JSON and as text otherwise.
  */
 final class ErrorReport {
-    @Doc(
-            "Printed to standard error when a command fails. The code "
-                    + "corresponds to the exit code.")
+    @Doc("Printed to standard error when a command fails. The code corresponds to the exit code.")
     record Output(Failure error) {}
 
     private record Failure(
             @Doc(
                             oneOf =
-                                    "failed, usage, not_found, cannot_connect, unknown_outcome, "
-                                            + "no_leader, refused, permission, partial, interrupted, broken_pipe")
+                                    "failed, usage, not_found, cannot_connect, unknown_outcome, no_leader,"
+                                            + " refused, permission, partial, interrupted, broken_pipe")
                     String code,
             String message,
             @Doc("the next step; may be empty") String hint,
-            @Doc(
-                            "pd-node's code for the error, such as PD-1905; absent if the "
-                                    + "server sent none")
-                    @Omitted
-                    String serverCode) {}
+            @Doc("pd-node's code for the error, such as PD-1905") @Omitted String serverCode) {}
 
     private ErrorReport() {}
 

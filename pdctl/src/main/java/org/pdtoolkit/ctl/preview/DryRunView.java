@@ -69,9 +69,7 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
     }
 
     /** The JSON of {@code --dry-run}. */
-    @Doc(
-            "Printed with --dry-run: the write request that would have been "
-                    + "sent, and its effect.")
+    @Doc("Printed with --dry-run: the write request that would have been sent, and its effect.")
     public record Output(
             @Unwrapped Sent first,
             @Doc("all requests, if there are several") @Nullable List<Sent> requests,
@@ -80,9 +78,7 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
             @Doc("the regions that would be scheduled") List<DryRunApi.Regions> regions,
             List<String> warnings,
             List<String> unchecked,
-            @Doc(
-                            "absent if the change does not affect placement, or if no forecast "
-                                    + "could be made")
+            @Doc("absent if the change does not affect placement, or if no forecast could be made")
                     @Nullable
                     DryRunApi.Plan forecast) {}
 

@@ -4,11 +4,7 @@ import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.Nullable;
 
 /** The fields that the results of all writes start with. */
-@Doc(
-        value =
-                "Printed to standard output after a successful write. Additional "
-                        + "fields identify what was changed.",
-        open = true)
+@Doc(value = "Printed after a successful write. Other fields say what was changed.", open = true)
 public record Success(
         @Doc(oneOf = "success") String status,
         @Doc("PD's message, if any") @Nullable String message) {}

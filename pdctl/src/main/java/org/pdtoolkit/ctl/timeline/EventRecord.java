@@ -13,21 +13,17 @@ import org.pdtoolkit.api.Unwrapped;
  *
  * @param recorded null for an event that pdctl has observed itself
  */
-@Doc(
-        "One object per event; -o jsonl prints one per line. Also the "
-                + "output of 'region history'.")
+@Doc("One object per event; -o jsonl prints one per line. Also the output of 'region history'.")
 public record EventRecord(
         Instant time,
         @Doc("a human-readable message") String event,
         @Doc(
-                        "leader, member, store, operator, split, merge, quorum, change, "
-                                + "gap, regions, connection or summary")
+                        "leader, member, store, operator, split, merge, quorum, change,"
+                                + " gap, regions, connection or summary")
                 String kind,
         @Doc(value = "the id of the event's main region", type = "integer, null") JsonNumber region,
-        @Doc(value = "the store id, if the event concerns one store", type = "integer, null")
-                JsonNumber store,
-        @Doc(value = "the member name of a leader, member or gap event", type = "string, null")
-                String member,
+        @Doc(value = "if it concerns one store", type = "integer, null") JsonNumber store,
+        @Doc(value = "of a leader, member or gap event", type = "string, null") String member,
         @Unwrapped @Nullable Recorded recorded) {
     /** The fields that only an event of the history has. */
     public record Recorded(
@@ -35,10 +31,7 @@ public record EventRecord(
             @Doc("all stores of a recorded event") List<JsonNumber> stores,
             @Doc("1, or the number of events that a summary replaces") long count,
             @Doc("the keys are in hex") List<Range> ranges,
-            @Doc(
-                            "depends on the kind: a change has changes (field, before, after), "
-                                    + "a gap has until and reason")
-                    Map<String, ?> details) {}
+            @Doc("a change has changes; a gap has until and reason") Map<String, ?> details) {}
 
     /** The keys of a region at the time of the event. */
     public record Range(JsonNumber region, String startKey, String endKey) {}

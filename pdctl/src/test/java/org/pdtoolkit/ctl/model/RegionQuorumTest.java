@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.StoreApi;
-import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -12,10 +10,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.api.StoreApi;
+import org.pdtoolkit.ctl.Abbreviated;
 import org.pdtoolkit.ctl.PdServer;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 
 class RegionQuorumTest {
@@ -43,7 +42,9 @@ class RegionQuorumTest {
     }
 
     private StoreLiveness stores(String... stores) {
-        return StoreLiveness.of(client, Abbreviated.read(StoreApi.Stores.class, "{\"stores\":" + List.of(stores) + "}"));
+        return StoreLiveness.of(
+                client,
+                Abbreviated.read(StoreApi.Stores.class, "{\"stores\":" + List.of(stores) + "}"));
     }
 
     /** Stores 1 to 3 are alive, and 4 and 5 are dead. */

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.shell;
 
-import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.ctl.Abbreviated;
 import org.pdtoolkit.ctl.Bodies;
 import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Settings;

@@ -1,30 +1,31 @@
 package org.pdtoolkit.ctl.shell;
 
-import org.pdtoolkit.api.RaftApi;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.PdServer;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.tests.support.Await;
 
 class ReconnectorTest {
     private static final String IDENTITY = "GET " + RaftApi.IDENTITY.path();
 
-    private final PdServer same = PdServer.abbreviated().on(IDENTITY, 200, "{\"cluster_id\":\"7\"}");
-    private final PdServer foreign = PdServer.abbreviated().on(IDENTITY, 200, "{\"cluster_id\":\"8\"}");
+    private final PdServer same =
+            PdServer.abbreviated().on(IDENTITY, 200, "{\"cluster_id\":\"7\"}");
+    private final PdServer foreign =
+            PdServer.abbreviated().on(IDENTITY, 200, "{\"cluster_id\":\"8\"}");
     private final List<String> notes = new ArrayList<>();
 
     @AfterEach
@@ -39,11 +40,10 @@ class ReconnectorTest {
 
     private Reconnector knowing(Connection given, String... urls) {
         List<MemberApi.Member> members =
-                Stream.of(urls)
-                        .map(url -> MemberApi.Member.of("pd", "1", List.of(url)))
-                        .toList();
+                Stream.of(urls).map(url -> MemberApi.Member.of("pd", "1", List.of(url))).toList();
         Reconnector reconnector = new Reconnector(given, notes::add);
-        reconnector.learn(new Members(new MemberApi.Header(7), members, null, null, false, Map.of()));
+        reconnector.learn(
+                new Members(new MemberApi.Header(7), members, null, null, false, Map.of()));
         return reconnector;
     }
 

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.timeline;
 
-import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,16 +13,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.Abbreviated;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 
 /** Tests what a gap of a minute in the leader's record is attributed to. */
 class LeaderGapsTest {
     private static Election election(long millis, long detectionMillis) {
-        return Abbreviated.read(Election.class, 
-                        "{\"time\":\"%s\",\"leader\":\"pd1\",\"detection_ms\":%d}"
-                                .formatted(Instant.ofEpochMilli(millis), detectionMillis));
+        return Abbreviated.read(
+                Election.class,
+                "{\"time\":\"%s\",\"leader\":\"pd1\",\"detection_ms\":%d}"
+                        .formatted(Instant.ofEpochMilli(millis), detectionMillis));
     }
 
     @ParameterizedTest

@@ -1,11 +1,11 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.OutageApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.api.OutageApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.schedule.outage.FaultTolerance;
@@ -35,7 +35,9 @@ class OutageJsonTest {
                         true,
                         List.of("a warning"));
 
-        assertEquals(verdict, Json.convert(OutageApi.Verdict.class, OutageApi.Verdict.of(verdict)).verdict());
+        assertEquals(
+                verdict,
+                Json.convert(OutageApi.Verdict.class, OutageApi.Verdict.of(verdict)).verdict());
     }
 
     @Test
@@ -49,7 +51,10 @@ class OutageJsonTest {
                         3,
                         List.of(new FaultTolerance.Level("zone", 6, 1, risks, List.of(LARGE))));
 
-        assertEquals(tolerance, Json.convert(OutageApi.Tolerance.class, OutageApi.Tolerance.of(tolerance)).tolerance());
+        assertEquals(
+                tolerance,
+                Json.convert(OutageApi.Tolerance.class, OutageApi.Tolerance.of(tolerance))
+                        .tolerance());
     }
 
     @Test

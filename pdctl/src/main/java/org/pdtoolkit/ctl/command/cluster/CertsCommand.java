@@ -153,13 +153,13 @@ public final class CertsCommand implements TableView {
     private record Row(
             String subject,
             ClusterCertificates.Kind kind,
-            @Doc("the names of the members, pdctl's file, or the addresses of the " + "clients")
+            @Doc("the names of the members, pdctl's file, or the addresses of the clients")
                     List<String> usedBy,
             List<String> hosts,
             @Doc("empty while roles are off") List<String> roles,
             String issuer,
             @Doc("the earliest expiry of the certificate and its issuers") Instant expires,
-            @Doc("the issuer that expires first; empty if the certificate itself " + "does")
+            @Doc("the issuer that expires first; empty if the certificate itself does")
                     String expiringIssuer,
             @Doc(oneOf = "ok, expiring, expired, refused") String status,
             @Doc("SHA-256") String fingerprint,

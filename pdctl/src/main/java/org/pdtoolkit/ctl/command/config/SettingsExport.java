@@ -46,23 +46,15 @@ final class SettingsExport implements View {
                     SettingsFile.STORES,
                     "# Limits are in peers per minute. The value \"\" removes a label.\n");
 
-    @Doc(
-            value =
-                    "The settings file. Its other fields are the sections of PD's "
-                            + "configuration.",
-            open = true)
+    @Doc(value = "The settings file. It also has the sections of PD's settings.", open = true)
     record Document(
             @Named(SettingsFile.CLUSTER_ID) String clusterId,
             @Doc(oneOf = "true") boolean complete,
-            @Doc(
-                            "group_id, group_index, group_override and rules; absent while "
-                                    + "placement rules are disabled")
+            @Doc("absent while placement rules are disabled")
                     @Named(SettingsFile.RULE_GROUPS)
                     @Nullable
                     List<Map<String, Object>> ruleGroups,
-            @Doc(
-                            "by name: the settings, true, or false for a default scheduler that"
-                                    + " was removed")
+            @Doc("by name: the settings, true, or false for a removed default")
                     Map<String, Object> schedulers,
             @Doc("by id: address, labels, limits and weights") Map<String, Object> stores) {}
 

@@ -15,17 +15,11 @@ import org.pdtoolkit.ctl.render.View;
 final class SettingsReport implements View {
     record Diff(
             boolean matches,
-            @Doc(
-                            "before is the value in the cluster, and after that in the file; "
-                                    + "null stands for an absent object")
-                    List<Effect> changes,
+            @Doc("before is the cluster and after the file; null if absent") List<Effect> changes,
             @Doc("what a complete file lacks") List<Effect> notInFile,
-            @Doc("a sentence for each temporary value, or why they could not be read")
-                    List<String> temporary) {}
+            @Doc("a sentence for each value, or why they are unknown") List<String> temporary) {}
 
-    @Doc(
-            "Also printed with --dry-run, and before the error if a request "
-                    + "fails. The lists have the form of the changes of config diff.")
+    @Doc("Also printed with --dry-run, and before the error if a request fails.")
     record Applied(
             @Doc(oneOf = "success, unchanged, dry-run, failed") String status,
             List<Effect> applied,
@@ -34,10 +28,7 @@ final class SettingsReport implements View {
             List<Effect> notInFile,
             List<String> warnings,
             List<String> unchecked,
-            @Doc(
-                            value = "for all changes together; null if none moves peers",
-                            type = "object, null")
-                    DryRunApi.Plan forecast) {}
+            @Doc(value = "null if no peer moves", type = "object, null") DryRunApi.Plan forecast) {}
 
     private final Record result;
     private final List<String> lines = new ArrayList<>();

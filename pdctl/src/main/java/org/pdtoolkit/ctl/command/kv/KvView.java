@@ -107,7 +107,7 @@ record KvView(KvResult result, Content content) implements View {
             @Unwrapped @Nullable Value value) {}
 
     private record Value(
-            @Doc("text, hex, or the type of one of PD's records, such as json or " + "metapb.Store")
+            @Doc("text, hex, or the type of one of PD's records, such as json or metapb.Store")
                     String type,
             @Doc("present if the value is not valid for its key") @Omitted String expectedType,
             @Doc(type = "string, number, boolean, object, array, null") Object value,

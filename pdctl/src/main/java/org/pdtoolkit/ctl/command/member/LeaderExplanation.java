@@ -39,7 +39,7 @@ public record LeaderExplanation(
         long term,
         @Doc("the leader of each timestamp allocator, by its name") Map<String, String> allocators,
         List<String> why,
-        @Doc("the sentences that explain the election of each datacentre's " + "allocator")
+        @Doc("the sentences that explain the election of each datacentre's allocator")
                 Map<String, List<String>> allocatorWhy,
         List<String> next,
         @Doc("what each member waits for, if there is no PD leader") Map<String, String> waiting,

@@ -129,10 +129,6 @@ public final class LogCommand {
         }
     }
 
-    @Doc(
-            value =
-                    "Printed without arguments: the log level by member name; null if "
-                            + "the member did not respond.",
-            type = "string, null")
+    @Doc(value = "The log level by member name; null if it did not respond.", type = "string, null")
     private interface Levels extends Map<String, String> {}
 }

@@ -57,19 +57,13 @@ final class MemberReload {
     private record Row(
             String name,
             @Doc(
-                            value =
-                                    "valid is the success of --dry-run; unknown means that the response"
-                                            + " was lost",
+                            value = "valid: success of --dry-run; unknown: response lost",
                             oneOf =
-                                    "reloaded, valid, rejected, unsupported, unreachable, unknown, "
-                                            + "failed")
+                                    "reloaded, valid, rejected, unsupported,"
+                                            + " unreachable, unknown, failed")
                     String result,
-            @Doc(
-                            "the options that changed, and 'certificates' if a TLS file changed"
-                                    + " since the last reload")
-                    List<String> applied,
-            @Doc("the options whose new values take effect at the next start")
-                    List<String> needsRestart,
+            @Doc("the changed options, and 'certificates' for TLS files") List<String> applied,
+            @Doc("the options that take effect at the next start") List<String> needsRestart,
             List<String> warnings,
             @Doc(type = "string, null") String error) {}
 

@@ -19,7 +19,7 @@ import org.pdtoolkit.ctl.render.TableView;
 /** {@code member status}: each member's own Raft state. */
 record MemberStatus(List<Row> members) implements TableView {
     /** One member. A field is null if the member or its program does not report it. */
-    @Doc("Each member's own Raft state. A field that the member does not " + "report is null.")
+    @Doc("Each member's own Raft state. A field that the member does not report is null.")
     record Row(
             String name,
             String role,

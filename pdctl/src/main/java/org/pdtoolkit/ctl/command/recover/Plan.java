@@ -320,7 +320,7 @@ public final class Plan implements View {
             List<Task> steps,
             @Doc("the command to run after the steps; empty if healthy") String check,
             List<Finding> findings,
-            @Doc("Ids are unsigned decimals. A string is empty if its value is " + "unknown.")
+            @Doc("Ids are unsigned decimals. A string is empty if its value is unknown.")
                     List<Lineage> histories) {}
 
     private record Task(State state, String text, List<String> commands) {}
@@ -351,10 +351,7 @@ public final class Plan implements View {
     private record Member(
             String name,
             boolean learner,
-            @Doc(
-                            oneOf =
-                                    "leader, follower, learner, leaderless, unknown, unreachable, "
-                                            + "stopped")
+            @Doc(oneOf = "leader, follower, learner, leaderless, unknown, unreachable, stopped")
                     String state,
             @Nullable Long lastLogTerm,
             @Nullable Long lastLogIndex,

@@ -160,11 +160,7 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
             @Doc("in hex; empty for the end of the key space") String endKey,
             String label,
             @Doc("an estimate of the number of regions") long regions,
-            @Doc(
-                            value =
-                                    "for each column, the peak rate of the busiest region; null if "
-                                            + "unknown",
-                            type = "integer, null")
+            @Doc(value = "the busiest region's peak in each column", type = "integer, null")
                     List<Object> bytesPerSecond) {}
 
     Object tree() {

@@ -247,6 +247,6 @@ final class RollingRestart {
         return OutageVerdict.storeNames(ids(stores));
     }
 
-    @Doc("The stores of a completed restart or, with --dry-run, of the " + "planned one.")
+    @Doc("The stores of a completed restart or, with --dry-run, of the planned one.")
     record Output(List<Result> stores) {}
 }

@@ -349,9 +349,7 @@ final class TableList implements TableView {
                 new TableJson.Totals(row.usage()));
     }
 
-    @Doc(
-            "With --databases, an item has database and the number of its "
-                    + "tables instead of table and id.")
+    @Doc("With --databases, an item has the number of tables instead of table and id.")
     record Item(
             @Doc(value = "null without a name from TiDB", type = "string, null") String database,
             @Unwrapped @Nullable TableJson.Name name,

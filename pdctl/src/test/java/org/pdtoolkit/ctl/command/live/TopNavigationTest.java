@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.live;
 
-import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pdtoolkit.api.MemberApi.Members;
+import org.pdtoolkit.ctl.Abbreviated;
 import org.pdtoolkit.ctl.PdServer;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Connection;

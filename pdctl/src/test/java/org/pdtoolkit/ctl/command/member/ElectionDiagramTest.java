@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.ctl.Abbreviated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.api.RaftApi.Election;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.Abbreviated;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -21,13 +20,14 @@ class ElectionDiagramTest {
             """;
 
     private static Election election(String... rounds) {
-        return Abbreviated.read(Election.class, 
-                        """
-                        {"time": "2026-03-01T10:00:00Z", "term": 4, "leader": "pd3",
-                         "previous_leader": "pd1", "cause": "gone", "detection_ms": 750,
-                         "leaderless_ms": 300, "claim_ms": 20, "prepare_ms": 10, "rounds": [%s]}
-                        """
-                                .formatted(String.join(",", rounds)));
+        return Abbreviated.read(
+                Election.class,
+                """
+                {"time": "2026-03-01T10:00:00Z", "term": 4, "leader": "pd3",
+                 "previous_leader": "pd1", "cause": "gone", "detection_ms": 750,
+                 "leaderless_ms": 300, "claim_ms": 20, "prepare_ms": 10, "rounds": [%s]}
+                """
+                        .formatted(String.join(",", rounds)));
     }
 
     @Test

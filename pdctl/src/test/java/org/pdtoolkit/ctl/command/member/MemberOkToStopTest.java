@@ -116,7 +116,9 @@ class MemberOkToStopTest {
                         null,
                         null,
                         identity,
-                        plain.contact(), null, null);
+                        plain.contact(),
+                        null,
+                        null);
         MemberStates cluster =
                 new MemberStates(
                         List.of(member(1, "LEADER"), member(2, "FOLLOWER"), third),
