@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChangePreviewTest {
     private static final String API = "GET /pd/api/v1/";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
 
     @BeforeEach
     void serve() {
@@ -46,8 +46,9 @@ class ChangePreviewTest {
                         API + "config/placement-rule",
                         200,
                         """
-                        [{"group_id":"pd","rules":[{"id":"default","role":"voter","count":3,
-                          "location_labels":["zone"],"isolation_level":"zone"}]}]\
+                        [{"group_id":"pd","rules":[{"group_id":"pd","id":"default",
+                        "role":"voter","count":3,"location_labels":["zone"],
+                        "isolation_level":"zone"}]}]\
                         """)
                 .on(API + "stores/limit", 200, "{}")
                 .on(API + "schedulers", 200, "[]")
