@@ -56,14 +56,14 @@ final class RecordedTidb implements AutoCloseable {
 
     /** Returns the id of a table of the database shop. */
     long id(String table) {
-        return JsonNumbers.unsigned(Json.parse(bodies.get("/schema/shop/" + table)), "id");
+        return Long.parseLong(Trees.text(Json.parse(bodies.get("/schema/shop/" + table)), "id"));
     }
 
     /** Returns the ids of the partitions of shop.visits. */
     List<Long> partitionIds() {
         Object partitions = Trees.field(Json.parse(bodies.get("/schema/shop/visits")), "partition");
         return Trees.list(partitions, "definitions").stream()
-                .map(one -> JsonNumbers.unsigned(one, "id"))
+                .map(one -> Long.parseLong(Trees.text(one, "id")))
                 .toList();
     }
 

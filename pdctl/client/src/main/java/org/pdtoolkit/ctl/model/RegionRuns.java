@@ -81,8 +81,5 @@ public final class RegionRuns {
         return next == spans.size();
     }
 
-    /** Returns a field that has a key in hex. */
-    public static Bytes key(Object json, String name) {
-        return Bytes.wrap(HexFormat.of().parseHex(Json.text(json, name)));
-    }
+
 }
