@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.api.Omitted;
 import java.util.Arrays;
 import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.Omitted;
@@ -26,8 +24,9 @@ final class ErrorReport {
     private record Failure(
             @Doc(
                             oneOf =
-                                    "failed, usage, not_found, cannot_connect, unknown_outcome, no_leader,"
-                                            + " refused, permission, partial, interrupted, broken_pipe")
+                                    "failed, usage, not_found, cannot_connect, unknown_outcome,"
+                                            + " no_leader, refused, permission, partial,"
+                                            + " interrupted, broken_pipe")
                     String code,
             String message,
             @Doc("the next step; may be empty") String hint,

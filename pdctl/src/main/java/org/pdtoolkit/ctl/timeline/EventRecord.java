@@ -8,11 +8,7 @@ import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.api.Nullable;
 import org.pdtoolkit.api.Unwrapped;
 
-/**
- * The JSON of an event.
- *
- * @param recorded null for an event that pdctl has observed itself
- */
+/** The JSON of an event. {@code recorded} is null if pdctl has observed the event itself. */
 @Doc("One object per event; -o jsonl prints one per line. Also the output of 'region history'.")
 public record EventRecord(
         Instant time,

@@ -32,6 +32,12 @@ class RouteConstantsTest {
                 .forEach(
                         row -> Routes.find(row.method(), row.path()).ifPresent(withoutRow::remove));
 
+        // pdctl also calls routes that only pd-server serves, and whose rows have placeholders.
+        ApiRoute.all().stream()
+                .filter(row -> !row.implemented())
+                .map(row -> Route.of(row.method(), row.path()))
+                .forEach(row -> withoutRow.removeIf(route -> row.matches(route.path())));
+
         assertEquals(List.of(StoreApi.TIFLASH_STATUS), withoutRow);
     }
 
