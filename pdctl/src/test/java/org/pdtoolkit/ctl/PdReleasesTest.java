@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl;
 
+import org.pdtoolkit.api.ConfigApi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
