@@ -63,8 +63,8 @@ record StoreListing(List<List<Map.Entry<String, String>>> selectors, String orde
         return switch (order) {
             case "leaders" -> store.leaderCount();
             case "regions" -> store.regionCount();
-            case "used" -> store.bytes("used_size");
-            default -> store.bytes("available");
+            case "used" -> StoreStatus.bytes(store.status().usedSize());
+            default -> StoreStatus.bytes(store.status().available());
         };
     }
 }
