@@ -291,7 +291,7 @@ class ListShapeTest {
     @Test
     void aResultThatIsNoListHasARowForEachField() {
         try (PdServer pd =
-                PdServer.abbreviated()
+                PdServer.start()
                         .on(
                                 "GET /pd/api/v1/config/schedule",
                                 200,

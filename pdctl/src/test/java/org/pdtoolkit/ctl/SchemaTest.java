@@ -207,6 +207,7 @@ class SchemaTest {
                                 InputStream.nullInputStream(),
                                 words);
                 List<String> wrong = new ArrayList<>();
+                assertFalse(cli.out().isEmpty(), cli.err());
                 check("store restart", schemas.get("store restart"), Json.parse(cli.out()), wrong);
                 assertEquals(List.of(), wrong, cli.out());
             }

@@ -58,7 +58,7 @@ class StartTest {
 
     @Test
     void commandLoadsOnlyTheClassesItNeeds() throws Exception {
-        try (PdServer pd = PdServer.abbreviated()) {
+        try (PdServer pd = PdServer.start()) {
             pd.on("GET /pd/api/v1/members", 200, "{}");
 
             Cli cli =
