@@ -52,6 +52,7 @@ final class RestartableStores implements AutoCloseable {
                 switch (exchange.getRequestMethod() + " " + route) {
                     case "GET members" -> Bodies.members("pd1");
                     case "GET stores" -> "{\"stores\":[" + store(1) + "," + store(2) + "]}";
+                    case "GET schedulers" -> "[]";
                     case "GET stores/ok-to-stop" -> verdict();
                     case "GET stores/maintenance" -> list();
                     case "POST stores/maintenance" -> begin(exchange);
