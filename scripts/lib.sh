@@ -243,6 +243,8 @@ find_ctl_flags() {
         -Dfile.encoding=UTF-8)
     # Replaying the method profiles of the training compiles methods that a short command does not need.
     jvm_flags+=(-XX:-AOTRecordTraining -XX:-AOTReplayTraining)
+    # Reflection by method handles would generate classes for each record of a response.
+    jvm_flags+=(-Djdk.reflect.useNativeAccessorOnly=true)
     # A TLS handshake spends most of its time in the arithmetic of these packages.
     jvm_flags+=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,sun.security.*::*,0.1'
         '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.1')

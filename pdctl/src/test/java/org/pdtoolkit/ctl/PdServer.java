@@ -47,7 +47,7 @@ public final class PdServer implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private volatile boolean completes;
-private volatile String lastAuthorization;
+    private volatile String lastAuthorization;
     private volatile Map<String, String> headers = Map.of();
 
     private PdServer(HttpServer server, String scheme) {
@@ -59,12 +59,13 @@ private volatile String lastAuthorization;
     }
 
     /** Starts a server that completes its responses; see {@link Abbreviated}. */
-public static PdServer abbreviated() { PdServer server = start();
-server.completes = true;
-return server;
-}
+    public static PdServer abbreviated() {
+        PdServer server = start();
+        server.completes = true;
+        return server;
+    }
 
-public static PdServer start() {
+    public static PdServer start() {
         try {
             HttpServer server = HttpServer.create();
             bind(server);
@@ -137,7 +138,13 @@ public static PdServer start() {
     /** Adds a response that is held back until the {@code gate} latch is released. */
     public PdServer on(String methodAndPath, CountDownLatch gate, int status, String body) {
         replies.computeIfAbsent(methodAndPath, k -> new ArrayDeque<>())
-                .add(new Reply(gate, status, completes && status == 200 ? Abbreviated.response(methodAndPath, body) : body));
+                .add(
+                        new Reply(
+                                gate,
+                                status,
+                                completes && status == 200
+                                        ? Abbreviated.response(methodAndPath, body)
+                                        : body));
         return this;
     }
 

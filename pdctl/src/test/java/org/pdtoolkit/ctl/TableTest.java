@@ -173,7 +173,8 @@ class TableTest {
                     List<String> wrong = new ArrayList<>();
                     Object schema =
                             Trees.field(
-                                    Trees.field(Json.parse(Cli.run("schema").out()), "$defs"), name);
+                                    Trees.field(Json.parse(Cli.run("schema").out()), "$defs"),
+                                    name);
                     SchemaTest.check(name, schema, Json.parse(piped(line)), wrong);
                     assertEquals(List.of(), wrong);
                 });

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -183,6 +184,18 @@ class RolesTest {
                 "pd1", roles.grants().stream().map(flag -> flag.replace(",cert:pd3", "")).toList());
         assertTrue(checkCertificate("peer", "pd3").contains("role-member"));
         assertTrue(checkCertificate("client", "pd3").contains("\"\""));
+    }
+
+    @Test
+    void theCertificateCheckRefusesDeeplyNestedValues() throws Exception {
+        // Each pair of bytes opens a sequence of indefinite length.
+        byte[] nested = HexFormat.of().parseHex("3080".repeat(20_000));
+        String chain = Base64.getUrlEncoder().withoutPadding().encodeToString(nested);
+        assertEquals(
+                400,
+                roles.withCertificate("pd1", "admin")
+                        .call("GET /pd/api/v1/admin/certificates/check?chain=peer." + chain, "")
+                        .status());
     }
 
     private static String checkCertificate(String use, String name) throws Exception {

@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.cli;
 
-import org.pdtoolkit.api.Named;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

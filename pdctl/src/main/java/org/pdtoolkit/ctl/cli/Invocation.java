@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.preview.ChangePreview;
 import org.pdtoolkit.ctl.preview.DryRunView;
 import org.pdtoolkit.ctl.preview.Effect;
@@ -56,8 +57,16 @@ public final class Invocation {
 
     /** Runs the command. */
     public void run() {
-        line.action().run(this);
-        output.finish();
+        // The watch costs requests, so it runs only for the formats that show its result.
+        boolean watched =
+                settings.jq() != null
+                        || settings.format() == Format.JSON
+                        || settings.format() == Format.JSONL
+                        || settings.format() == Format.YAML;
+        try (WriteWatch _ = watched ? WriteWatch.start() : null) {
+            line.action().run(this);
+            output.finish();
+        }
     }
 
     public Session session() {

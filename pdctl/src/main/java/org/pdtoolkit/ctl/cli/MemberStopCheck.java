@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.cli;
 
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

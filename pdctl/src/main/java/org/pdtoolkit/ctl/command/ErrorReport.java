@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.api.Omitted;
 import java.util.Arrays;
 import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.Omitted;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command;
 
-import org.pdtoolkit.api.JsonNumber;
-import org.pdtoolkit.api.RecordField;
 import java.lang.reflect.ParameterizedType;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command;
 
-import org.pdtoolkit.ctl.render.RecordView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

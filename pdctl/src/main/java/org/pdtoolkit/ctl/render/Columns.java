@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.pdtoolkit.ctl.client.Json;
 
 /**
  * The columns of a list, and the place of its rows in a result. Neither depends on the data.

@@ -7,4 +7,5 @@ import org.pdtoolkit.api.Nullable;
 @Doc(value = "Printed after a successful write. Other fields say what was changed.", open = true)
 public record Success(
         @Doc(oneOf = "success") String status,
-        @Doc("PD's message, if any") @Nullable String message) {}
+        @Doc("PD's message, if any") @Nullable String message,
+        @Doc("false if everything was already as asked; not in CSV") @Nullable Boolean changed) {}

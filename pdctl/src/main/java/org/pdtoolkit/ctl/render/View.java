@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.render;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.WriteWatch;
 
 /** A command result that can be printed in every {@link Format}. */
 public interface View {
@@ -62,6 +63,7 @@ public interface View {
                 Map<String, Object> tree = new java.util.LinkedHashMap<>();
                 tree.put("status", "success");
                 tree.putAll(details);
+                WriteWatch.changed().ifPresent(changed -> tree.put("changed", changed));
                 return tree;
             }
 

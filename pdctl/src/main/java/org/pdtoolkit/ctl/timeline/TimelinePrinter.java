@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.timeline;
 
-import org.pdtoolkit.ctl.client.Json;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;

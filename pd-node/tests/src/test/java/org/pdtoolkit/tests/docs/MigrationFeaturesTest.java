@@ -1,10 +1,12 @@
 package org.pdtoolkit.tests.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.placement.PlacementConfig;
+import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.units.NodeDefaults;
 
@@ -45,7 +48,10 @@ class MigrationFeaturesTest {
     void theListInPdctlMatchesTheServer() throws IOException {
         String manual =
                 Files.readString(Documents.ROOT.resolve("man/pd-node.conf.5")).replace("\\-", "-");
-        List<String> expected = Documents.matches(SETTING, manual);
+        List<String> expected = new ArrayList<>(Documents.matches(SETTING, manual));
+        for (Setting setting : Setting.values()) {
+            assertTrue(expected.remove(setting.path()), setting.path());
+        }
         Path list = Documents.ROOT.resolve("pdctl/src/main/resources/pd-node-features.txt");
 
         assertEquals(

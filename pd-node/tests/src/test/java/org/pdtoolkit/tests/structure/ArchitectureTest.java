@@ -10,6 +10,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,14 +26,18 @@ import io.etcd.jetcd.KV;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -73,16 +78,17 @@ class ArchitectureTest {
             kv        | bytes storage
             schedule  | bytes units
             wire      | bytes units
+            api       | bytes units schedule
             placement | bytes kv schedule
             http      | kv
             member    | bytes units storage raft kv http
-            net       | bytes units kv http wire
-            cluster   | bytes units storage kv schedule placement wire
-            config    | bytes units storage kv member wire net
-            etcdapi   | bytes kv wire net
-            pdapi     | bytes units kv http schedule placement wire net cluster
+            net       | bytes units kv http wire api
+            cluster   | bytes units storage kv schedule placement wire api
+            config    | bytes units storage kv member wire api net
+            etcdapi   | bytes kv wire api net
+            pdapi     | bytes units kv http schedule placement wire api net cluster
             tools | bytes units storage raft kv http member \
-            schedule placement wire net cluster config
+            schedule placement wire api net cluster config
             """;
 
     /**
@@ -116,6 +122,22 @@ class ArchitectureTest {
                     access ->
                             access.getTargetOwner().isAssignableTo(PdScheduling.class)
                                     && Set.of("query", "change").contains(access.getName()));
+
+    /** A lookup with a literal key, or a parser's field name, in a file that handles JSON. */
+    private static final Pattern READS_BY_NAME =
+            Pattern.compile(
+                    "\\.(get|getOrDefault|containsKey|remove)\\(\\s*\"[^\" ]+\"\\s*[,)]"
+                            + "|(currentName|CurrentName|nextFieldName)\\(\\)\\s*(\\.equals|\\))");
+
+    private static final Pattern HANDLES_JSON =
+            Pattern.compile(
+                    "Json\\.(parse|fields|tree|value)\\(|JsonParser|Map<(\\?, \\?|String, Object)>");
+
+    /** A literal that starts like a path of the API, or a route that is put together. */
+    private static final Pattern SPELLS_PATH =
+            Pattern.compile(
+                    "\"/?(pd/|resource-manager/|api/)?(api/)?v[123]/|\"/(pd/api|debug|metrics|health)\\b"
+                            + "|(V1|V2|RESOURCES)\\s*\\+\\s*\"\\w|Route\\.of\\([^;]*?\"/");
 
     private static void holds(ArchRule rule) {
         rule.check(CLASSES);
@@ -322,6 +344,51 @@ class ArchitectureTest {
         }
         assertEquals(new TreeSet<>(rows.keySet()), seen, "a row for each package");
         assertEquals(Set.of(), mistakes);
+    }
+
+    /**
+     * Returns the lines of a source file of pdctl that bypass the records and routes of the API.
+     */
+    private static List<String> bypassesOfTheApi(String source) {
+        boolean json = HANDLES_JSON.matcher(source).find();
+        return Stream.concat(
+                        SPELLS_PATH.matcher(source).results(),
+                        READS_BY_NAME.matcher(json ? source : "").results())
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    /** Class files do not show which literal a call gets, so this rule reads the sources. */
+    @Test
+    void pdctlNamesNoFieldAndNoPathOfTheApi() throws IOException {
+        Map<String, List<String>> mistakes = new TreeMap<>();
+        for (String module : List.of("../../pdctl", "../../pdctl/client")) {
+            try (Stream<Path> tree = Files.walk(Path.of(module, "src/main/java"))) {
+                for (Path file : tree.filter(Files::isRegularFile).toList()) {
+                    // Rendering, which includes jq, treats the fields of any response alike.
+                    if (!file.getParent().endsWith("render")) {
+                        mistakes.put(file.toString(), bypassesOfTheApi(Files.readString(file)));
+                    }
+                }
+            }
+        }
+        assertTrue(mistakes.size() > 100, "the sources are there");
+        mistakes.values().removeIf(List::isEmpty);
+        assertEquals(Map.of(), mistakes);
+    }
+
+    @Test
+    void aBypassOfTheApiIsReported() {
+        for (String source :
+                List.of(
+                        "Json.fields(tree).get(\"leader\")",
+                        "Map<?, ?> store; store.getOrDefault(\n\"id\", 0)",
+                        "JsonParser in; switch (in.currentName()) {",
+                        "new Request(what, \"GET\", \"/pd/api/v1/stores\")",
+                        "call(what, \"v1/stores\")",
+                        "Route.of(\"GET\", Route.V1 + \"stores\")")) {
+            assertFalse(bypassesOfTheApi(source).isEmpty(), source);
+        }
     }
 
     private static Map<String, Set<String>> parseRows(String table) {

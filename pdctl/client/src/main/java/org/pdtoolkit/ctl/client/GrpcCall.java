@@ -127,6 +127,7 @@ public final class GrpcCall {
      *     response
      */
     public ProtoMessage change(String what, String method, ProtoMessage message) {
+        WriteWatch.record(true);
         return call(
                 new Request(what, "POST", "/" + method, null),
                 connection.endpoints(),

@@ -111,14 +111,6 @@ public final class Json {
         return ApiJson.tree(parser);
     }
 
-
-
-
-
-
-
-
-
     /** Formats a value as JSON with a two-space indent, as PD does, and a trailing newline. */
     public static String pretty(Object tree) {
         DefaultIndenter indenter = new DefaultIndenter("  ", "\n");

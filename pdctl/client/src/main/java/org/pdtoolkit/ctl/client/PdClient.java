@@ -27,7 +27,6 @@ import org.pdtoolkit.api.Route;
  */
 public final class PdClient {
 
-
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long PAUSE_MILLIS_MAX = 800;
 
@@ -88,8 +87,6 @@ public final class PdClient {
     public Instant now() {
         return connection.now();
     }
-
-
 
     /**
      * Sends a request without a body, and returns the response unparsed. A write is sent at most
@@ -160,22 +157,6 @@ public final class PdClient {
         read(new Request(what, route), reader);
     }
 
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
     /** Sends any read request and streams the response. */
     public void read(Request request, BodyReader reader) {
         try {
@@ -202,7 +183,9 @@ public final class PdClient {
      * @throws CtlException if the request fails
      */
     public Response call(Request request) {
-        return call(request, null);
+        return request.isRead() || dryRunListener != null
+                ? call(request, null)
+                : WriteWatch.around(this, request, () -> call(request, null));
     }
 
     /**

@@ -62,6 +62,11 @@ public final class ClusterNames {
                     case "safepoint_services" ->
                             client.get(WHAT, GcApi.SAFE_POINTS).serviceGcSafePoints().stream()
                                     .map(GcApi.ServiceSafePoint::serviceId);
+                    // The calls that have a limit, which are the keys of a table in each section.
+                    case "services" ->
+                            Json.fields(client.get(WHAT, AuditApi.MIDDLEWARE)).values().stream()
+                                    .flatMap(section -> Json.fields(section).values().stream())
+                                    .flatMap(limits -> Json.fields(limits).keySet().stream());
                     case "settings" ->
                             Stream.of("schedule", "replication", "pd-server")
                                     .map(Json.fields(client.get(WHAT, ConfigApi.ALL.raw()))::get)

@@ -1,13 +1,10 @@
 package org.pdtoolkit.ctl.model;
 
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.pdtoolkit.api.RegionApi;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -80,6 +77,4 @@ public final class RegionRuns {
         }
         return next == spans.size();
     }
-
-
 }

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.cluster;
 
-import org.pdtoolkit.ctl.render.Success;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.cluster;
 
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.api.Doc;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

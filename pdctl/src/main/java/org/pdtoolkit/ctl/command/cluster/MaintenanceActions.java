@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.cluster;
 
-import org.pdtoolkit.ctl.render.Success;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

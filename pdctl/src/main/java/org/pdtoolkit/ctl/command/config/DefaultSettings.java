@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.api.Named;
-import org.pdtoolkit.ctl.render.Success;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -188,4 +188,8 @@ final class LiveSettings {
         numbers.replaceAll((name, value) -> ValueType.NUMBER.parse(value));
         return new Store(id, store.address(), store.isOffline(), store.labels(), numbers);
     }
+
+    Members members() {
+        return members;
+    }
 }

@@ -40,6 +40,8 @@ import org.pdtoolkit.units.Located;
  */
 final class PlacementChanges {
 
+    private static final String GROUP_ID = "group_id";
+    private static final String RULES = "rules";
     private static final String INDEX = "group_index";
     private static final String OVERRIDE = "group_override";
 
@@ -149,8 +151,8 @@ final class PlacementChanges {
 
     private void readGroup(Located entry) {
         Map<String, Located> fields =
-                file.fields(entry, "a rule group", List.of("group_id", INDEX, OVERRIDE, "rules"));
-        Object name = file.typed(fields.get("group_id"), "group_id", ValueType.TEXT);
+                file.fields(entry, "a rule group", List.of(GROUP_ID, INDEX, OVERRIDE, RULES));
+        Object name = file.typed(fields.get(GROUP_ID), GROUP_ID, ValueType.TEXT);
         String id = Objects.toString(name, "");
         Located first = groupSources.put(id, entry);
         if (id.isEmpty()) {
@@ -181,7 +183,7 @@ final class PlacementChanges {
             if (!group.equals(old)) {
                 groupEdits.put(id, group);
             }
-            file.items(fields.get("rules"), "rules").forEach(rule -> readRule(id, rule));
+            file.items(fields.get(RULES), RULES).forEach(rule -> readRule(id, rule));
         }
     }
 

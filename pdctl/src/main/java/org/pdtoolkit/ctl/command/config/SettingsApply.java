@@ -124,7 +124,7 @@ final class SettingsApply {
             }
             pending = rest;
         }
-        send(Stage.RESUME_SCHEDULING);
+        send(Stage.PRIORITIES);
     }
 
     private void send(Stage last) {
@@ -197,7 +197,8 @@ final class SettingsApply {
                         Effect.redacted(plan.extras()),
                         preview.warnings(),
                         preview.unchecked(),
-                        preview.forecast());
+                        preview.forecast(),
+                        !applied.isEmpty() || !uncertain.isEmpty());
         call.show(
                 new SettingsReport(result)
                         .changes(failed ? "Applied:" : "", applied)

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.ctl.preview.Effect;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -32,9 +31,9 @@ final class SettingsCommands {
                 .schema(SettingsExport.Document.class)
                 .option("--out", "FILE", "write to this file instead of standard output")
                 .about(
-                        "The file has the settings, placement rules, schedulers, and the labels,"
-                                + " limits and weights of the stores. An unchanged cluster gives"
-                                + " the same bytes.",
+                        "The file has the settings, placement rules, schedulers, the labels,"
+                                + " limits and weights of the stores, and the leader priorities of"
+                                + " the members. An unchanged cluster gives the same bytes.",
                         "It leaves out the rules of TiDB, its operator and BR, temporary values,"
                                 + " and schedulers that act on given stores or keys, such as"
                                 + " evict-leader-scheduler.")

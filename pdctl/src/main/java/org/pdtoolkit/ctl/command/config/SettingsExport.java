@@ -1,9 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.api.Named;
-import org.pdtoolkit.api.Nullable;
-import org.pdtoolkit.api.RecordField;
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +56,9 @@ final class SettingsExport implements View {
                     List<Map<String, Object>> ruleGroups,
             @Doc("by name: the settings, true, or false for a removed default")
                     Map<String, Object> schedulers,
-            @Doc("by id: address, labels, limits and weights") Map<String, Object> stores) {}
+            @Doc("by id: address, labels, limits and weights") Map<String, Object> stores,
+            @Doc("by name: the leader priority; absent if no member has one") @Nullable
+                    Map<String, Object> members) {}
 
     private final LiveSettings live;
     private final Map<String, Object> tree = new LinkedHashMap<>();
@@ -89,13 +87,22 @@ final class SettingsExport implements View {
         // The sections stay after the first two fields, which the map already has.
         tree.putAll(
                 RecordField.valuesOf(
-                        new Document(live.clusterId(), true, groups, schedulers, stores)));
+                        new Document(
+                                live.clusterId(), true, groups, schedulers, stores, members())));
         notes.addAll(live.schedulers().notes());
     }
 
     /** Returns what the file leaves out. */
     List<String> notes() {
         return notes;
+    }
+
+    private Map<String, Object> members() {
+        List<String> names = live.members().names();
+        Map<String, Object> all = new TreeMap<>();
+        names.forEach(name ->
+                all.put(name, Map.of(MemberChanges.PRIORITY, live.members().priorityOf(name))));
+        return names.stream().allMatch(name -> live.members().priorityOf(name) == 0) ? null : all;
     }
 
     private Map<String, Object> group(RuleGroup group) {

@@ -21,10 +21,11 @@ final class SettingsFile {
     static final String RULE_GROUPS = "rule-groups";
     static final String SCHEDULERS = "schedulers";
     static final String STORES = "stores";
+    static final String MEMBERS = "members";
 
     /** The top-level keys that do not hold settings of PD's configuration. */
     static final List<String> OWN_KEYS =
-            List.of(CLUSTER_ID, COMPLETE, RULE_GROUPS, SCHEDULERS, STORES);
+            List.of(CLUSTER_ID, COMPLETE, RULE_GROUPS, SCHEDULERS, STORES, MEMBERS);
 
     static final String FORMAT_HINT = "'pdctl config export' prints a file in the expected format";
     private static final int SHOWN_MAX = 50;

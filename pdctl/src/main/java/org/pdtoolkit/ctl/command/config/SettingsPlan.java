@@ -36,7 +36,9 @@ final class SettingsPlan {
         REMOVE_LABELS,
         DEPENDENT_SETTINGS,
         START_SCHEDULERS,
-        RESUME_SCHEDULING
+        RESUME_SCHEDULING,
+        /** A priority may move the leadership, which would interrupt the other steps. */
+        PRIORITIES
     }
 
     /** A difference, with the value in the file that asks for it. */
@@ -95,6 +97,7 @@ final class SettingsPlan {
         StoreChanges stores = new StoreChanges(file, live, this, settings, otherCluster);
         new PlacementChanges(file, live, this, settings, stores).plan();
         new SchedulerChanges(file, live, this).plan();
+        MemberChanges.plan(file, live.members(), this, otherCluster);
         steps.sort(Comparator.comparing(Step::stage));
     }
 

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.api.DryRunApi;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.api.ConfigApi;

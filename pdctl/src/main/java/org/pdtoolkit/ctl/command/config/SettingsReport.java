@@ -1,10 +1,8 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.api.DryRunApi;
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.Added;
 import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.ctl.client.Json;
@@ -31,7 +29,8 @@ final class SettingsReport implements View {
             List<Effect> notInFile,
             List<String> warnings,
             List<String> unchecked,
-            @Doc(value = "null if no peer moves", type = "object, null") DryRunApi.Plan forecast) {}
+            @Doc(value = "null if no peer moves", type = "object, null") DryRunApi.Plan forecast,
+            @Doc("whether anything was or may have been applied") @Added boolean changed) {}
 
     private final Record result;
     private final List<String> lines = new ArrayList<>();

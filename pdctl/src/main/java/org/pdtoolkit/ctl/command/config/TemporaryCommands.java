@@ -22,6 +22,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.SchedulingPause;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.render.Success;
@@ -188,6 +189,7 @@ final class TemporaryCommands {
                         "it may have expired; " + LIST_HINT);
             }
         }
+        WriteWatch.alreadyDone();
         send(call, names, requests);
     }
 

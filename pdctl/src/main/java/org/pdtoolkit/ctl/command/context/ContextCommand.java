@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.context;
 
-import org.pdtoolkit.ctl.render.Success;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.gc;
 
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.ApiCommands;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.keyspace;
 
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

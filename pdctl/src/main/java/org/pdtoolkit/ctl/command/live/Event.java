@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.live;
 
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.timeline.EventRecord;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;

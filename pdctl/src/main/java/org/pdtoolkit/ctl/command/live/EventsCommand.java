@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.live;
 
-import org.pdtoolkit.ctl.timeline.EventRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

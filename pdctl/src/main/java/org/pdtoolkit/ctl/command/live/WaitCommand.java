@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.live;
 
-import org.pdtoolkit.ctl.render.Success;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

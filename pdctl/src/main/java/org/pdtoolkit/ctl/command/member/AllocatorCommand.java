@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.ctl.render.Success;
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

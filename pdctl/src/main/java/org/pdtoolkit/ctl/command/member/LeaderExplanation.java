@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.ctl.render.RecordView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

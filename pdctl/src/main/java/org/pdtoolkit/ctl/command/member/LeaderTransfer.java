@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.units.GoDuration;
 
 /**
@@ -68,6 +69,7 @@ final class LeaderTransfer {
             throw unknownMember(name, before);
         }
         if (before.leader().equals(name) && before.etcdLeader().equals(name)) {
+            WriteWatch.alreadyDone();
             call.note(name + " is already the leader");
             call.success(Map.of("leader", name));
             return;

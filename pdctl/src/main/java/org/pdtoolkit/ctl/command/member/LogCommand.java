@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

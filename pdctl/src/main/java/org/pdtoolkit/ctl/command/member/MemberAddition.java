@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.ctl.render.Success;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -24,6 +22,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerLinks;
@@ -87,6 +86,7 @@ final class MemberAddition {
                 before.find(
                         m -> !m.started() && m.peerUrls().equals(urls) && m.learner() == learner);
         if (pending.isPresent()) {
+            WriteWatch.alreadyDone();
             call.show(instructions(program, name, pending.get(), before));
             return;
         }
@@ -137,6 +137,7 @@ final class MemberAddition {
         if (Membership.read(call.client(), true).find(m -> m.id().equals(member.id())).isEmpty()) {
             return false;
         }
+        WriteWatch.alreadyDone();
         Summary added = instructions(ServerProgram.of(call.client()), name, member, before);
         call.show(
                 member.started()

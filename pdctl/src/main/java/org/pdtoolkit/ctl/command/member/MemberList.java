@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Unsigned;
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.ctl.render.Success;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,6 +16,7 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.render.Success;
 
@@ -79,6 +79,7 @@ final class MemberPromotion {
         }
         String id = found.get().id();
         if (!found.get().learner()) {
+            WriteWatch.alreadyDone();
             call.note(name + " is already a voter");
             return "";
         }

@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
 
@@ -88,6 +89,7 @@ final class MemberRemoval {
             if (e.exit() != ExitCode.NOT_FOUND || !call.flag(IF_EXISTS)) {
                 throw e;
             }
+            WriteWatch.alreadyDone();
             call.note("there is no member " + call.argument(0) + "; nothing was changed");
             call.success(Map.of());
         }

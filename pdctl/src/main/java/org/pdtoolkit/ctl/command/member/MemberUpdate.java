@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.ctl.render.Success;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -29,6 +27,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.command.member.RunningMembers.Running;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerLinks;
@@ -106,6 +105,7 @@ final class MemberUpdate {
         }
         update.check();
         update.review(named ? call.argument(0) : "all");
+        WriteWatch.alreadyDone();
         update.apply();
     }
 

@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import org.pdtoolkit.api.Unsigned;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.api.Doc;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.ctl.render.Success;
-import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +20,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.text.Sizes;
@@ -155,6 +154,7 @@ public final class MigrateCommand {
         String file = UserFiles.expandHome(call, call.argument(0));
         Map<String, ClusterRecord.Member> before =
                 ClusterRecord.facts(Json.parse(JsonFile.read(file).text()), file).members();
+        WriteWatch.alreadyDone();
         List<String> skipped = call.arguments().subList(1, call.arguments().size());
         for (MemberApi.Member member : call.client().members().members()) {
             String name = member.name();

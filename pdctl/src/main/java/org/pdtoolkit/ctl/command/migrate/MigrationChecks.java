@@ -34,6 +34,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.units.RegionHeap;
@@ -50,7 +51,10 @@ final class MigrationChecks {
     private static final int CATCH_UP_FACTOR = 10;
 
     private static final List<String> SETTINGS =
-            Resources.text("pd-node-features.txt").lines().toList();
+            Stream.concat(
+                            Stream.of(Setting.values()).map(Setting::path),
+                            Resources.text("pd-node-features.txt").lines())
+                    .toList();
 
     private final LiveCluster cluster;
     private final ShellCommands shell;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.ctl.render.Success;
 import static org.pdtoolkit.ctl.cli.ShellCommands.quoted;
 
 import java.net.URI;

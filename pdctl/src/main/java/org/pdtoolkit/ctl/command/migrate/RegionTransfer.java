@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import org.pdtoolkit.ctl.render.Success;
-import org.pdtoolkit.api.Doc;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;

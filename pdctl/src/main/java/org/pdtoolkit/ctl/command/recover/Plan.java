@@ -1,9 +1,5 @@
 package org.pdtoolkit.ctl.command.recover;
 
-import org.pdtoolkit.api.Nullable;
-import org.pdtoolkit.api.Doc;
-import java.util.Objects;
-import org.pdtoolkit.ctl.client.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

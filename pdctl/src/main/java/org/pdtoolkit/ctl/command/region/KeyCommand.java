@@ -1,9 +1,5 @@
 package org.pdtoolkit.ctl.command.region;
 
-import org.pdtoolkit.ctl.render.RecordView;
-import org.pdtoolkit.api.Omitted;
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.api.Named;
 import java.util.HexFormat;
 import org.pdtoolkit.api.Doc;
 import org.pdtoolkit.api.Named;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.region;
 
-import org.pdtoolkit.ctl.timeline.EventRecord;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HexFormat;

@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.region;
 
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.api.Doc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

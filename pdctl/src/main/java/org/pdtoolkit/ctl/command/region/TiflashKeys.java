@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.command.region;
 
-import org.pdtoolkit.api.Unsigned;
-import org.pdtoolkit.api.Nullable;
-import org.pdtoolkit.api.Doc;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;

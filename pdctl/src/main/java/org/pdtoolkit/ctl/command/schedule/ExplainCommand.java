@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.schedule;
 
-import org.pdtoolkit.api.SchedulingApi;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.api.SchedulingApi;

@@ -179,14 +179,15 @@ public final class OperatorCommand {
      */
     private static void post(Invocation call, String name, String... fields) {
         Map<String, Object> body = new TreeMap<>();
-        body.put("name", name);
         for (int i = 0; i < fields.length; i++) {
             body.put(fields[i], id(call.argument(i), fields[i]));
         }
-        add(call, body);
+        add(call, name, body);
     }
 
-    private static void add(Invocation call, Map<String, Object> body) {
+    /** Sends an operator, whose region is the command's first argument. */
+    private static void add(Invocation call, String name, Map<String, Object> body) {
+        body.put("name", name);
         Request write =
                 new Request("add the operator", SchedulingApi.ADD_OPERATOR, Json.compact(body));
         // The response has no room for a warning, so a dry run asks for it.
@@ -198,11 +199,9 @@ public final class OperatorCommand {
         Stream.ofNullable(validation)
                 .flatMap(one -> one.report().warnings().stream())
                 .forEach(warning -> call.session().console().note("warning: " + warning));
-        Object region = body.getOrDefault("region_id", body.get("source_region_id"));
+        JsonNumber region = id(call.argument(0), "region_id");
         // A scatter may need no operator, and the latest one is then an earlier one.
-        if (!call.isDryRun()
-                && !body.get("name").equals("scatter-region")
-                && isCanceled(call, region)) {
+        if (!call.isDryRun() && !name.equals("scatter-region") && isCanceled(call, region)) {
             call.session()
                     .console()
                     .note(
@@ -262,13 +261,13 @@ public final class OperatorCommand {
                     "for example: pdctl operator add transfer-region 2 1 leader 2 follower");
         }
         Map<String, Object> body = new TreeMap<>();
-        body.put("name", "transfer-region");
+
         body.put("region_id", id(words.get(0), "region_id"));
         body.put("to_store_ids", stores);
         if (!roles.isEmpty()) {
             body.put("peer_roles", roles);
         }
-        add(call, body);
+        add(call, "transfer-region", body);
     }
 
     private static CommandNode split() {
@@ -294,13 +293,13 @@ public final class OperatorCommand {
                     "for example: pdctl operator add split-region 2 --policy scan");
         }
         Map<String, Object> body = new TreeMap<>();
-        body.put("name", "split-region");
+
         body.put("region_id", id(call.argument(0), "region_id"));
         body.put("policy", policy);
         if (keyed) {
             body.put("keys", List.of(call.option("--keys")));
         }
-        add(call, body);
+        add(call, "split-region", body);
     }
 
     /** Returns the table for a response with operators. */

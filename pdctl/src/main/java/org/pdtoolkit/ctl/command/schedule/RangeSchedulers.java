@@ -50,9 +50,7 @@ final class RangeSchedulers {
     }
 
     private static void addScatter(Invocation call) {
-        Map<String, Object> body = body(call, SCATTER, 0);
-        body.put("start_key", body.remove("start-key"));
-        body.put("end_key", body.remove("end-key"));
+        Map<String, Object> body = body(call, SCATTER, 0, "_key");
         body.put("range_name", call.argument(2));
         SchedulerCommand.create(call, body);
     }
@@ -84,7 +82,7 @@ final class RangeSchedulers {
     }
 
     private static void addBalance(Invocation call) {
-        Map<String, Object> body = body(call, BALANCE, 3);
+        Map<String, Object> body = body(call, BALANCE, 3, "-key");
         body.put("engine", call.argument(0));
         body.put("rule", call.argument(1));
         body.put("alias", call.argument(2));
@@ -93,16 +91,19 @@ final class RangeSchedulers {
 
     /**
      * Builds a request body with the scheduler name and a key range. The start and end keys are the
-     * command arguments at {@code first} and {@code first + 1}.
+     * command arguments at {@code first} and {@code first + 1}. PD spells their fields with a
+     * suffix that depends on the scheduler.
      */
-    private static Map<String, Object> body(Invocation call, String name, int first) {
+    private static Map<String, Object> body(
+            Invocation call, String name, int first, String suffix) {
         String format = call.option("--format");
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);
         body.put(
-                "start-key", Keys.urlEncode(KeyArgument.parse(call, call.argument(first), format)));
+                "start" + suffix,
+                Keys.urlEncode(KeyArgument.parse(call, call.argument(first), format)));
         body.put(
-                "end-key",
+                "end" + suffix,
                 Keys.urlEncode(KeyArgument.parse(call, call.argument(first + 1), format)));
         return body;
     }

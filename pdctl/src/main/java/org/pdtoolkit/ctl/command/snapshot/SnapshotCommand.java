@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.command.snapshot;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.ctl.render.Success;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.pdtoolkit.api.Doc;

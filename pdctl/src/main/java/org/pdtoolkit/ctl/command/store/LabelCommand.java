@@ -1,8 +1,5 @@
 package org.pdtoolkit.ctl.command.store;
 
-import org.pdtoolkit.api.Doc;
-import org.pdtoolkit.ctl.render.RecordView;
-import org.pdtoolkit.api.Named;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

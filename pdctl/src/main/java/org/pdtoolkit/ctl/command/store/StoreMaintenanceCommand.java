@@ -17,6 +17,7 @@ import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -253,6 +254,7 @@ final class StoreMaintenanceCommand {
         Map<Long, Entry> entries = steps.requireOwned(ids);
         for (long id : ids) {
             if (!entries.containsKey(id)) {
+                WriteWatch.alreadyDone();
                 call.note(StoreStatus.require(stores, id).name() + " is not in maintenance");
             } else if (!entries.get(id).belongsTo(who)) {
                 call.note(

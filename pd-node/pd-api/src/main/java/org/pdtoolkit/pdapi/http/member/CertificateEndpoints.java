@@ -130,7 +130,9 @@ public final class CertificateEndpoints implements HttpEndpoints {
                         (X509Certificate)
                                 CertificateFactory.getInstance("X.509").generateCertificate(in));
             } while (in.available() > 0);
-        } catch (CertificateException | IllegalArgumentException e) {
+        } catch (CertificateException | IllegalArgumentException | StackOverflowError e) {
+            // The JDK reads values of indefinite length recursively, and has no limit on their
+            // depth.
             throw invalid(text, "DER certificates in URL-safe Base64");
         }
         return chain;
