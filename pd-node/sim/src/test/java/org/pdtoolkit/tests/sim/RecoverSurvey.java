@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.command.recover.Observations;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
+import org.pdtoolkit.ctl.model.Inspection;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -94,11 +97,11 @@ final class RecoverSurvey {
                 false);
     }
 
-    private static MemberIdentity.RefusedPeer refused(ForeignPeer peer) {
-        return new MemberIdentity.RefusedPeer(
+    private static RaftApi.RefusedPeer refused(ForeignPeer peer) {
+        return new RaftApi.RefusedPeer(
                 id(peer.id()),
                 peer.urls(),
-                id(peer.stamp().lineage().id()),
+                new RaftApi.Lineage(id(peer.stamp().lineage().id()), "", "", Instant.EPOCH),
                 peer.reason().describe());
     }
 
@@ -173,7 +176,7 @@ final class RecoverSurvey {
         Map<String, Object> fields = new LinkedHashMap<>();
         HistoryFormat.fields(history)
                 .forEach(field -> fields.put(field.getKey(), field.getValue()));
-        return MemberIdentity.History.parse(fields);
+        return MemberIdentity.History.of(ApiJson.convert(Inspection.History.class, fields));
     }
 
     private static String id(long id) {
