@@ -18,7 +18,7 @@ class DoctorSelectionTest extends DoctorFixture {
     private static String verdicts(Cli cli) {
         return ((List<?>) Json.parse(cli.out()))
                 .stream()
-                        .map(one -> Json.text(one, "check") + " " + Json.text(one, "verdict"))
+                        .map(one -> Trees.text(one, "check") + " " + Trees.text(one, "verdict"))
                         .collect(Collectors.joining(", "));
     }
 

@@ -47,13 +47,13 @@ class DoctorTest extends DoctorFixture {
         responses.put("regions/key?key=&limit=10240", responses.get("regions/store/1?distinct"));
 
         List<?> findings =
-                Json.items(Json.parse(doctor().out())).stream()
-                        .filter(finding -> Json.text(finding, "check").equals("sites"))
+                Trees.items(Json.parse(doctor().out())).stream()
+                        .filter(finding -> Trees.text(finding, "check").equals("sites"))
                         .toList();
 
         assertEquals(1, findings.size(), findings::toString);
-        assertEquals(verdict, Json.text(findings.get(0), "verdict"), findings::toString);
-        assertTrue(Json.text(findings.get(0), "finding").contains("state " + state));
+        assertEquals(verdict, Trees.text(findings.get(0), "verdict"), findings::toString);
+        assertTrue(Trees.text(findings.get(0), "finding").contains("state " + state));
     }
 
     private void injectInMembers(String fault) {

@@ -34,7 +34,7 @@ class ErrorCodesTest {
     }
 
     private static Object field(Cli cli, String name) {
-        return Json.field(Json.field(Json.parse(cli.err()), "error"), name);
+        return Trees.field(Trees.field(Json.parse(cli.err()), "error"), name);
     }
 
     @Test

@@ -91,7 +91,7 @@ class MemberRemovalTest {
         Cli script = Cli.script("member delete name pd3 -o json\n", "-u", pd.url());
 
         assertEquals(0, script.exit(), script.err());
-        assertEquals("pd3", Json.text(Json.parse(script.out()), "name"));
+        assertEquals("pd3", Trees.text(Json.parse(script.out()), "name"));
         assertEquals(
                 List.of(PD3, PD3),
                 pd.requests().stream().filter(r -> !r.startsWith("GET")).toList());

@@ -561,9 +561,9 @@ safe points        | v1/gc/safepoint | ticdc | other
         Cli cli = run("migrate", "check");
         assertEquals(7, cli.exit(), cli.out());
         assertTrue(
-                Json.items(Json.parse(cli.out())).stream()
+                Trees.items(Json.parse(cli.out())).stream()
                         .anyMatch(one ->
-                                Json.text(one, "check").equals(check)
+                                Trees.text(one, "check").equals(check)
                                         && Json.compact(one)
                                                 .contains("'" + field + "' is missing")),
                 cli.out());

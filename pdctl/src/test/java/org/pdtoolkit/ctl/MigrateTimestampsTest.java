@@ -36,8 +36,8 @@ class MigrateTimestampsTest {
                     ((List<?>) Json.parse(cli.out()))
                             .stream()
                                     .filter(finding ->
-                                            Json.text(finding, "check").equals("timestamps"))
-                                    .map(finding -> Json.text(finding, "verdict"))
+                                            Trees.text(finding, "check").equals("timestamps"))
+                                    .map(finding -> Trees.text(finding, "verdict"))
                                     .toList(),
                     cli.out() + cli.err());
         }

@@ -90,8 +90,8 @@ class OkToStopTest {
     private String causes(String words) {
         Cli cli = okToStop(words + " -o json");
         List<String> causes =
-                Json.list(Json.parse(cli.out()), "problems").stream()
-                        .map(problem -> Json.text(problem, "cause"))
+                Trees.list(Json.parse(cli.out()), "problems").stream()
+                        .map(problem -> Trees.text(problem, "cause"))
                         .toList();
         assertEquals(causes.isEmpty() ? 0 : 7, cli.exit(), cli.err());
         return String.join(" ", causes);
@@ -322,7 +322,7 @@ class OkToStopTest {
                 ((List<?>) Json.parse(out))
                         .stream()
                                 .map(row ->
-                                        Json.text(row, "check") + " " + Json.text(row, "verdict"))
+                                        Trees.text(row, "check") + " " + Trees.text(row, "verdict"))
                                 .filter(row -> row.matches("(tolerance|labels) .*"))
                                 .toList();
         assertEquals(found, String.join(", ", verdicts), out);

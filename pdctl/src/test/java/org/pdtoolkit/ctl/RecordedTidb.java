@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 
 /**
  * Mock servers with the responses of a real TiDB 8.5 and its PD. {@code RealTidbTest} has the
@@ -62,8 +61,8 @@ final class RecordedTidb implements AutoCloseable {
 
     /** Returns the ids of the partitions of shop.visits. */
     List<Long> partitionIds() {
-        Object partitions = Json.field(Json.parse(bodies.get("/schema/shop/visits")), "partition");
-        return Json.list(partitions, "definitions").stream()
+        Object partitions = Trees.field(Json.parse(bodies.get("/schema/shop/visits")), "partition");
+        return Trees.list(partitions, "definitions").stream()
                 .map(one -> JsonNumbers.unsigned(one, "id"))
                 .toList();
     }

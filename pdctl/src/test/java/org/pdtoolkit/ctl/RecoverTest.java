@@ -266,8 +266,8 @@ class RecoverTest {
         down("b", "c");
         Object plan = Json.parse(recover("--lost=b,c", "-o", "json").out());
         String restart =
-                Json.list(plan, "steps").stream()
-                        .flatMap(step -> Json.list(step, "commands").stream())
+                Trees.list(plan, "steps").stream()
+                        .flatMap(step -> Trees.list(step, "commands").stream())
                         .map(String::valueOf)
                         .filter(command -> command.contains("restart"))
                         .findFirst()
@@ -279,7 +279,7 @@ class RecoverTest {
         assertTrue(
                 remote.stream().filter(w -> w.contains("$(x)")).allMatch(w -> w.contains(name)),
                 restart);
-        assertTrue(Json.text(plan, "check").startsWith("pdctl -u " + servers.get(0).url()));
+        assertTrue(Trees.text(plan, "check").startsWith("pdctl -u " + servers.get(0).url()));
     }
 
     /** After a leader change, the stores are tombstones and the recovery is forgotten. */

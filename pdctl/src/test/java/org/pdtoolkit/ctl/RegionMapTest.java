@@ -106,8 +106,8 @@ class RegionMapTest {
     void programsGetTheSlices() {
         Object first = ((java.util.List<?>) Json.parse(shown("-o", "json"))).get(0);
 
-        assertEquals("50", Json.text(first, "size_mib"));
-        assertEquals("{1=1}", Json.text(first, "leaders"));
+        assertEquals("50", Trees.text(first, "size_mib"));
+        assertEquals("{1=1}", Trees.text(first, "leaders"));
     }
 
     private String shown(String... flags) {

@@ -124,8 +124,8 @@ final class RestartableStores implements AutoCloseable {
                 Json.parse(
                         new String(
                                 exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-        for (Object id : Json.list(body, "store_ids")) {
-            maintenance.putIfAbsent(id.toString(), Json.text(body, "who"));
+        for (Object id : Trees.list(body, "store_ids")) {
+            maintenance.putIfAbsent(id.toString(), Trees.text(body, "who"));
         }
         return "{}";
     }

@@ -118,7 +118,7 @@ class SnapshotSaveTest {
         assertOnlyFileIs(large);
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-        assertEquals("7", Json.text(Json.parse(cli.out()), "revision"));
+        assertEquals("7", Trees.text(Json.parse(cli.out()), "revision"));
     }
 
     @ParameterizedTest

@@ -40,8 +40,8 @@ class TableKeysTest {
     void aKeyspaceHasItsRange(String line, String start, String end) {
         Cli cli = Cli.run(("keyspace range " + line).split(" "));
 
-        assertEquals(start, Json.text(Json.parse(cli.out()), "start_key"), cli.err());
-        assertEquals(end, Json.text(Json.parse(cli.out()), "end_key"));
+        assertEquals(start, Trees.text(Json.parse(cli.out()), "start_key"), cli.err());
+        assertEquals(end, Trees.text(Json.parse(cli.out()), "end_key"));
     }
 
     @Test
@@ -71,13 +71,13 @@ class TableKeysTest {
         Object shown = run("region", "invalid-tiflash-key");
         Object merged = run("region", "invalid-tiflash-key", "--auto-fix");
 
-        assertEquals("3", Json.text(shown, "scan_count"));
-        Object found = Json.list(shown, "results").get(0);
-        assertEquals("713131", Json.text(found, "table_id"));
-        assertEquals("merge_skipped", Json.text(found, "status"));
-        Object failed = Json.list(merged, "results").get(0);
-        assertEquals("merge_failed", Json.text(failed, "status"));
-        assertTrue(Json.text(failed, "description").contains("region 1 is hot"));
+        assertEquals("3", Trees.text(shown, "scan_count"));
+        Object found = Trees.list(shown, "results").get(0);
+        assertEquals("713131", Trees.text(found, "table_id"));
+        assertEquals("merge_skipped", Trees.text(found, "status"));
+        Object failed = Trees.list(merged, "results").get(0);
+        assertEquals("merge_failed", Trees.text(failed, "status"));
+        assertTrue(Trees.text(failed, "description").contains("region 1 is hot"));
         assertEquals(
                 MERGE
                         + " {\"name\":\"merge-region\",\"source_region_id\":1,"

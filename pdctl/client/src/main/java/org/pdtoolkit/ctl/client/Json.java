@@ -111,31 +111,13 @@ public final class Json {
         return ApiJson.tree(parser);
     }
 
-    /**
-     * Returns a field of an object, or {@code null} if the field is absent or the tree is not an
-     * object.
-     */
-    public static Object field(Object tree, String name) {
-        return tree instanceof Map<?, ?> map ? map.get(name) : null;
-    }
 
-    /** Returns a field as a string, or an empty string if it is absent. */
-    public static String text(Object tree, String name) {
-        Object value = field(tree, name);
-        return value == null ? "" : value.toString();
-    }
 
-    /** Returns a field as a list, or an empty list if it is absent or not a list. */
-    public static List<?> list(Object tree, String name) {
-        return items(field(tree, name));
-    }
 
-    /**
-     * Returns a value as a list, or an empty list if it is none. PD sends null for an empty list.
-     */
-    public static List<?> items(Object tree) {
-        return tree instanceof List<?> list ? list : List.of();
-    }
+
+
+
+
 
     /** Formats a value as JSON with a two-space indent, as PD does, and a trailing newline. */
     public static String pretty(Object tree) {

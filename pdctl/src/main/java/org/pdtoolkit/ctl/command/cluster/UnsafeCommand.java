@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.cluster;
 
+import org.pdtoolkit.ctl.render.Success;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ public final class UnsafeCommand {
                                         "Deletes a stored record that the leader cannot read.",
                                         UnsafeCommand::deleteRecord)
                                 .needsCluster()
-                                .schema("success"))
+                                .schema(Success.class))
                 .argument("PATH", "the record's path, as shown by 'pdctl doctor'")
                 .about(
                         "Only a record that is marked invalid can be deleted. Scheduling"

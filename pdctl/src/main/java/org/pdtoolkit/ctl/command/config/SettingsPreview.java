@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.config;
 
+import org.pdtoolkit.api.DryRunApi;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.api.ConfigApi;
@@ -27,7 +28,7 @@ final class SettingsPreview {
     private final List<String> unchecked = new ArrayList<>();
     private final List<Object> warnings = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
-    private Object forecast;
+    private DryRunApi.Plan forecast;
 
     /**
      * Runs the checks.
@@ -94,7 +95,7 @@ final class SettingsPreview {
         unchecked.addAll(preview.unchecked());
         warnings.addAll(preview.outcome().warnings());
         lines.addAll(preview.lines());
-        forecast = Json.tree(preview.outcome().forecast());
+        forecast = preview.outcome().forecast();
     }
 
     /** Returns whether the server has checked a request. Records a rejection with its line. */
@@ -135,7 +136,7 @@ final class SettingsPreview {
     }
 
     /** Returns the forecast as JSON, or null if there is none. */
-    Object forecast() {
+    DryRunApi.Plan forecast() {
         return forecast;
     }
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.keyspace;
 
+import org.pdtoolkit.api.Doc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -137,10 +138,7 @@ public final class KeyspaceCommand {
         KeyspaceKeys keys =
                 KeyspaceKeys.of(
                         KeyspaceKeys.id(id, "pdctl keyspace range id 1"), call.flag("--raw"));
-        Map<String, String> shown = new TreeMap<>();
-        shown.put("start_key", keys.start());
-        shown.put("end_key", keys.end());
-        call.show(View.body(Json.pretty(shown)));
+        call.show(View.body(Json.pretty(new Range(keys.end(), keys.start()))));
     }
 
     private static void create(Invocation call) {
@@ -245,4 +243,6 @@ public final class KeyspaceCommand {
         }
         ApiCommands.show(call, "list the keyspaces", route);
     }
+
+private record Range(@Doc("hex; exclusive")  String endKey, @Doc("hex; inclusive")  String startKey) {}
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.live;
 
+import org.pdtoolkit.ctl.render.Success;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,7 @@ public final class WaitCommand {
     /** Returns a subcommand that has the {@code --wait} option. */
     static CommandNode limited(String name, String summary, Action action, String example) {
         return Poller.withWait(
-                        CommandNode.command(name, summary, action).needsCluster().schema("success"),
+                        CommandNode.command(name, summary, action).needsCluster().schema(Success.class),
                         "maximum time to wait, default 5m")
                 .example(example);
     }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import org.pdtoolkit.ctl.render.Success;
+import org.pdtoolkit.api.Doc;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -58,7 +60,7 @@ final class RegionTransfer {
             call.show(
                     new Summary(
                             count + " regions saved to file " + name + "\n",
-                            Map.of("regions", count)));
+                            new Saved(count)));
         } catch (IOException | InvalidPathException e) {
             throw new CtlException(
                     ExitCode.FAILED,
@@ -142,4 +144,7 @@ final class RegionTransfer {
         boolean complete = status.isEmpty() || status.endsWith(ALL_READ);
         uploadFailure = complete ? "" : "; the saved regions were not loaded: " + status;
     }
+
+@Doc(base = Success.class)
+ record Saved(@Doc("the number of saved regions")  long regions) {}
 }

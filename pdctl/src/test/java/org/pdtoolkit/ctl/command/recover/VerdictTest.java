@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.recover;
 
+import org.pdtoolkit.ctl.Trees;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -365,8 +366,8 @@ class VerdictTest {
     }
 
     private static void assertNamesWhatItMissed(Outage outage, Plan plan, String context) {
-        String warnings = Json.compact(Json.field(plan.tree(), "warnings"));
-        String members = Json.compact(Json.field(plan.tree(), "members"));
+        String warnings = Json.compact(Trees.field(plan.tree(), "warnings"));
+        String members = Json.compact(Trees.field(plan.tree(), "members"));
         for (Host host : outage.hosts()) {
             boolean named =
                     (warnings + members).contains("10.0.1." + host.number())
