@@ -151,10 +151,7 @@ class PdReleasesTest {
             assertTrue(meter.rate(List.of(url)) > 0);
 
             pd.client()
-                    .post(
-                            "set",
-                            API + "config?ttlSecond=600",
-                            "{\"schedule.replica-schedule-limit\":0}");
+                    .call("set", ConfigApi.SET.query("ttlSecond=600"), Map.of("schedule.replica-schedule-limit", 0));
             expect(url, "config delete temporary --all --yes", 0, "replica-schedule-limit");
             expect(url, "config show temporary -o table", 0, "No temporary settings");
         }

@@ -59,8 +59,7 @@ private volatile String lastAuthorization;
     }
 
     /** Starts a server that completes its responses; see {@link Abbreviated}. */
-public static PdServer start() {
-PdServer server = start();
+public static PdServer abbreviated() { PdServer server = start();
 server.completes = true;
 return server;
 }

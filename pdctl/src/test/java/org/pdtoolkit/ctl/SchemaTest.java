@@ -41,7 +41,7 @@ class SchemaTest {
 
     SchemaTest() {
         Object all = Json.parse(Cli.run("schema").out());
-        ((Map<?, ?>) Json.field(all, "$defs")).forEach((k, v) -> schemas.put(k.toString(), v));
+        ((Map<?, ?>) Trees.field(all, "$defs")).forEach((k, v) -> schemas.put(k.toString(), v));
     }
 
     @AfterEach
@@ -300,16 +300,16 @@ class SchemaTest {
                     }
                 });
         if (value instanceof Map<?, ?> object) {
-            Object others = Json.field(schema, "additionalProperties");
+            Object others = Trees.field(schema, "additionalProperties");
             object.forEach((name, inner) -> {
-                Object own = Json.field(Json.field(schema, "properties"), name.toString());
+                Object own = Trees.field(Trees.field(schema, "properties"), name.toString());
                 Object rule = own == null ? others : own;
                 if (rule instanceof Map) {
                     check(at + "." + name, rule, inner, wrong);
                 }
             });
         } else if (value instanceof List<?> list && keys(schema).contains("items")) {
-            list.forEach(item -> check(at + "[]", Json.field(schema, "items"), item, wrong));
+            list.forEach(item -> check(at + "[]", Trees.field(schema, "items"), item, wrong));
         }
     }
 
@@ -318,7 +318,7 @@ class SchemaTest {
     }
 
     private static Set<?> known(Object schema) {
-        return keys(Json.field(schema, "properties"));
+        return keys(Trees.field(schema, "properties"));
     }
 
     private static boolean typed(Object types, Object value) {
@@ -353,16 +353,16 @@ class SchemaTest {
     }
 
     private static void promises(String at, Object schema, TreeSet<String> lines) {
-        Object type = Json.field(schema, "type");
-        Object fixed = Json.field(schema, "const");
-        Object words = Json.field(schema, "enum");
+        Object type = Trees.field(schema, "type");
+        Object fixed = Trees.field(schema, "const");
+        Object words = Trees.field(schema, "enum");
         lines.add(at + " " + (type != null ? type : fixed != null ? fixed : words));
-        for (Object name : Json.list(schema, "required")) {
+        for (Object name : Trees.list(schema, "required")) {
             lines.add(at + "." + name + " always");
         }
-        Object fields = Json.field(schema, "properties");
-        keys(fields).forEach(n -> promises(at + "." + n, Json.field(fields, n + ""), lines));
-        Object items = Json.field(schema, "items");
+        Object fields = Trees.field(schema, "properties");
+        keys(fields).forEach(n -> promises(at + "." + n, Trees.field(fields, n + ""), lines));
+        Object items = Trees.field(schema, "items");
         if (items != null) {
             promises(at + "[]", items, lines);
         }
@@ -370,8 +370,8 @@ class SchemaTest {
 
     @Test
     void allCodesOfErrorsAreNamed() {
-        Object error = Json.field(Json.field(schemas.get("error"), "properties"), "error");
-        List<?> codes = Json.list(Json.field(Json.field(error, "properties"), "code"), "enum");
+        Object error = Trees.field(Trees.field(schemas.get("error"), "properties"), "error");
+        List<?> codes = Trees.list(Trees.field(Trees.field(error, "properties"), "code"), "enum");
 
         for (ExitCode code : ExitCode.values()) {
             assertEquals(code != ExitCode.OK, codes.contains(code.word()), code.word());
@@ -383,7 +383,7 @@ class SchemaTest {
         Cli tso = Cli.run("schema", "tso");
         Cli member = Cli.run("schema", "member");
 
-        assertTrue(Json.text(Json.parse(tso.out()), "$schema").contains("2020-12"), tso.out());
+        assertTrue(Trees.text(Json.parse(tso.out()), "$schema").contains("2020-12"), tso.out());
         assertEquals(3, member.exit(), member.err());
     }
 }

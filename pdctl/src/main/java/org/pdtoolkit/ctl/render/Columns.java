@@ -114,7 +114,7 @@ public record Columns(
     private static Map<Object, Map<Object, Object>> transposed(Map<?, ?> object) {
         Map<Object, Map<Object, Object>> byKey = new LinkedHashMap<>();
         for (Object name : object.keySet()) {
-            if (Json.field(object, name.toString()) instanceof Map<?, ?> values) {
+            if (object.get(name) instanceof Map<?, ?> values) {
                 values.forEach((key, value) ->
                         byKey.computeIfAbsent(key, k -> new LinkedHashMap<>()).put(name, value));
             }

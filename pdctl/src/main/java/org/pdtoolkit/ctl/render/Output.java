@@ -51,7 +51,7 @@ public final class Output {
     }
 
     private static boolean isSuccess(Object tree) {
-        return "success".equals(Json.field(tree, "status"));
+        return "success".equals(Json.fields(tree).get("status"));
     }
 
     /** Prints a result that is not the command's list. */
