@@ -87,8 +87,9 @@ class DryRunTest {
 
     @Test
     void readsAreAsAlways() {
-        pd.on("GET /pd/api/v1/cluster", 200, "{}");
+        String cluster = "{\"id\":7,\"max_peer_count\":3}";
+        pd.on("GET /pd/api/v1/cluster", 200, cluster);
 
-        assertEquals("{}\n", Cli.run("-u", pd.url(), "--dry-run", "cluster").out());
+        assertEquals(cluster + "\n", Cli.run("-u", pd.url(), "--dry-run", "cluster").out());
     }
 }

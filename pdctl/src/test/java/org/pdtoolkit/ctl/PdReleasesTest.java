@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.model.TsoMeter;
 import org.pdtoolkit.units.PdRelease;
@@ -151,7 +152,10 @@ class PdReleasesTest {
             assertTrue(meter.rate(List.of(url)) > 0);
 
             pd.client()
-                    .call("set", ConfigApi.SET.query("ttlSecond=600"), Map.of("schedule.replica-schedule-limit", 0));
+                    .call(
+                            "set",
+                            ConfigApi.SET.query("ttlSecond=600"),
+                            Map.of("schedule.replica-schedule-limit", 0));
             expect(url, "config delete temporary --all --yes", 0, "replica-schedule-limit");
             expect(url, "config show temporary -o table", 0, "No temporary settings");
         }

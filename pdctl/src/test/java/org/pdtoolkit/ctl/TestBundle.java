@@ -57,7 +57,10 @@ final class TestBundle {
         writer.response(
                 new Request("get", "GET", path, null),
                 new Response(from, status, "", ErrorDetails.NONE),
-                stream(json));
+                stream(
+                        status == 200
+                                ? Abbreviated.response("GET " + path, json.replace('\'', '"'))
+                                : json));
         return this;
     }
 
