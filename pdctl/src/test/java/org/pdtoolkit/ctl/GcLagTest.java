@@ -26,7 +26,7 @@ class GcLagTest {
 
     GcLagTest() {
         MemberChangesTest.cluster(pd, "v");
-        pd.get("v1/stores?state=0&state=1&state=2", "{\"stores\":[]}")
+        pd.get("v1/stores?state=0&state=1&state=2", "{\"count\":0,\"stores\":[]}")
                 .on("Range", call -> call.reply(proto()));
         states(proto());
     }
