@@ -32,6 +32,6 @@ public @interface Doc {
     /** Whether the object has more fields than the record. True for all records of the API. */
     boolean open() default false;
 
-    /** A record whose fields come first in the same object, except its {@link Nullable} ones. */
+    /** A record whose fields come first in the same object. */
     Class<?> base() default Record.class;
 }

@@ -172,7 +172,6 @@ public final class JsonSchema {
         List<RecordField> fields = new ArrayList<>();
         if (doc(record).base().isRecord()) {
             fields.addAll(RecordField.of(doc(record).base()));
-            fields.removeIf(field -> field.presence() == Presence.NULLABLE);
         }
         fields.addAll(RecordField.written(record));
         Map<String, Object> properties = new LinkedHashMap<>();

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.AuditApi;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.api.KeyspaceApi;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.GcApi;
