@@ -160,7 +160,8 @@ final class HttpGenerator {
 
     private String object(Map<?, ?> schema, String path, int index, int depth) {
         StringJoiner fields = new StringJoiner(",", "{", "}");
-        Map<?, ?> properties = child(schema, "properties");
+        Map<?, ?> properties =
+                schema.containsKey("properties") ? child(schema, "properties") : Map.of();
         properties.forEach((name, field) -> {
             String inner = path.isEmpty() ? (String) name : path + "." + name;
             if (!values.omitted(inner)) {
