@@ -48,7 +48,7 @@ public final class Abbreviated {
                     1,
                     "region_weight",
                     1,
-                    "state_name",
+                    "max-merge-region-keys", 540_000, "enable-placement-rules", "false", "state_name",
                     "Up");
 
     private static final List<Class<?>> APIS =
@@ -100,7 +100,8 @@ public final class Abbreviated {
         return Json.read(type, complete(type, json));
     }
 
-    private static String complete(Type type, String body) {
+    /** Completes the JSON of a record. */
+public static String complete(Type type, String body) {
         Object tree = Cancellation.orElse(() -> Json.parse(body), null);
         Object completed = complete(type, tree);
         return Objects.equals(tree, completed) ? body : Json.compact(completed);
@@ -148,7 +149,7 @@ public final class Abbreviated {
                         : type == Instant.class
                                 ? Instant.EPOCH.toString()
                                 : type == boolean.class ? false : 0;
-        return record.getEnclosingClass() != ConfigApi.class
+        return record.getEnclosingClass() != ConfigApi.class || USUAL.containsKey(field.name())
                 ? USUAL.getOrDefault(field.name(), zero)
                 : Stream.of(Setting.values())
                         .filter(setting -> setting.path().endsWith("." + field.name()))

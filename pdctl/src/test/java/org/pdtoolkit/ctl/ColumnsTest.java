@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the tables for hotspots, store limits, settings and operators. */
 class ColumnsTest {
-    private final PdServer pd = PdServer.abbreviated();
+    private final PdServer pd = PdServer.start();
 
     @AfterEach
     void stop() {

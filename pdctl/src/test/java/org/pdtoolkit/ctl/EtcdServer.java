@@ -58,7 +58,7 @@ final class EtcdServer implements AutoCloseable {
 
     /** Sets the response to a GET request below {@code /pd/api/}. */
     EtcdServer get(String path, String body) {
-        pages.put("GET /pd/api/" + path, body);
+        pages.put("GET /pd/api/" + path, Abbreviated.response("GET /pd/api/" + path, body));
         return this;
     }
 

@@ -27,7 +27,7 @@ class FormatsTest {
 
     @BeforeEach
     void serve() {
-        pd.on("GET /pd/api/v1/regions", 200, REGIONS.strip());
+        pd.verbatim("GET /pd/api/v1/regions", REGIONS.strip());
     }
 
     @AfterEach
@@ -132,9 +132,7 @@ class FormatsTest {
 
     @Test
     void aTextFromAServerIsNoFormulaInASpreadsheet() {
-        pd.on(
-                "GET /pd/api/v1/health",
-                200,
+        pd.verbatim("GET /pd/api/v1/health",
                 """
                 [{"name":"=1+1","a":"@SUM(1)","b":"-3","c":-3,"d":"-x","e":"\\t=1","f":"\\"=1",\
                 "g":"a=b"}]\
@@ -151,9 +149,9 @@ class FormatsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "json, '{\n  \"status\": \"success\",\n  \"message\": \"done\"\n}\n'",
-        "jsonl, '{\"status\":\"success\",\"message\":\"done\"}\n'",
-        "yaml, 'status: \"success\"\nmessage: \"done\"\n'",
+        "json, '{\n  \"status\": \"success\",\n  \"message\": \"done\",\n  \"changed\": true\n}\n'",
+        "jsonl, '{\"status\":\"success\",\"message\":\"done\",\"changed\":true}\n'",
+        "yaml, 'status: \"success\"\nmessage: \"done\"\nchanged: true\n'",
         "csv, 'status,message\nsuccess,done\n'",
         "tsv, 'status\tmessage\nsuccess\tdone\n'",
         "table, 'Success! done\n'",
@@ -169,7 +167,7 @@ class FormatsTest {
 
     @Test
     void controlCharactersAreEscapedInAPipe() {
-        pd.on("GET /pd/api/v1/health", 200, "[{\"name\":\"a\\u001b[31m\\u009b\\u202eb\\r\\nc\"}]");
+        pd.verbatim("GET /pd/api/v1/health", "[{\"name\":\"a\\u001b[31m\\u009b\\u202eb\\r\\nc\"}]");
 
         assertEquals(
                 "name\n\"a\\u001b[31m\\u009b\\u202eb\r\nc\"\n",

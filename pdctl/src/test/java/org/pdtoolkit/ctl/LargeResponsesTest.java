@@ -22,7 +22,7 @@ import org.pdtoolkit.tests.support.Await;
 class LargeResponsesTest {
     private static final String API = "GET /pd/api/v1/";
 
-    private final PdServer pd = PdServer.start();
+    private final PdServer pd = PdServer.abbreviated();
     private final PdClient client =
             new PdClient(new Connection(Endpoint.parseList(pd.url()), "", "", "", Await.LIMIT));
 

@@ -557,7 +557,8 @@ safe points        | v1/gc/safepoint | ticdc | other
         "v1/stores, state_name, stores"
     })
     void checkDoesNotTakeAMissingFieldForZero(String path, String field, String check) {
-        change(path, field, "renamed");
+        String whole = Abbreviated.response("GET /pd/api/" + path, pages.get(path).replace('\'', '"'));
+        members.forEach(member -> member.get("/pd/api/" + path, 200, whole.replace(field, "renamed")));
         Cli cli = run("migrate", "check");
         assertEquals(7, cli.exit(), cli.out());
         assertTrue(

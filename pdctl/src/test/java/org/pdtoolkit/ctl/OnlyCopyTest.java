@@ -23,7 +23,7 @@ class OnlyCopyTest {
     private static final String API = "GET /pd/api/v1/";
 
     private final List<PdServer> members =
-            List.of(PdServer.abbreviated(), PdServer.start(), PdServer.start());
+            List.of(PdServer.abbreviated(), PdServer.abbreviated(), PdServer.abbreviated());
 
     @BeforeEach
     void serve() {

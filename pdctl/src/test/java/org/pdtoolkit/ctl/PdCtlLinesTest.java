@@ -55,7 +55,7 @@ class PdCtlLinesTest {
             useHeadersInDisplayName = true)
     void sendsWhatTheLineSays(String line, String method, String path, String body) {
         String call = method + " " + API + path;
-        pd.on(call, 200, "{}");
+        pd.on(call, 200, path.startsWith("region/key") ? "{\"id\":2}" : "{}");
 
         Cli cli = run(line);
 

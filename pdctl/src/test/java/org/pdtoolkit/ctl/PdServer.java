@@ -148,6 +148,12 @@ public final class PdServer implements AutoCloseable {
         return this;
     }
 
+    /** Adds a successful response that is not completed. */
+    public PdServer verbatim(String methodAndPath, String body) {
+        replies.computeIfAbsent(methodAndPath, k -> new ArrayDeque<>()).add(new Reply(OPEN, 200, body));
+        return this;
+    }
+
     /** Makes the server close the connection after it receives this request. */
     PdServer closeWithoutResponse(String methodAndPath) {
         return on(methodAndPath, -1, "");

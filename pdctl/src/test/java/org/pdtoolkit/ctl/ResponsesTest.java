@@ -214,7 +214,7 @@ class ResponsesTest {
         for (String format : List.of("json", "table")) {
             Cli cli = Cli.run("-u", pd.url(), "member", "-o", format);
             assertEquals(1, cli.exit());
-            assertTrue(cli.err().contains("the response is not valid JSON"), cli.err());
+            assertTrue(cli.err().contains("invalid response from PD: not valid JSON"), cli.err());
         }
     }
 

@@ -49,7 +49,7 @@ class RuleFilesTest {
                     rule-bundle get g --out       | placement-rule/g | BODY   | rule group
                     """)
     void writesWhatPdHas(String line, String page, String written, String said) throws IOException {
-        pd.on("GET " + CONFIG + page, 200, "{}\n");
+        pd.verbatim("GET " + CONFIG + page, "{}\n");
         Path file = directory.resolve("out.json");
 
         Cli cli = run(line, file);

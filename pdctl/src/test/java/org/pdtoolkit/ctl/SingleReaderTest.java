@@ -22,9 +22,8 @@ class SingleReaderTest {
                     """
                     getMessage\\(\\)\\s*\\.(contains|matches|equals|startsWith) => ''
                     "(404 page not found|ErrNotBootstrapped)" => ServerErrors.java
-                    "state_name"                             => StoreStatus.java
-                    "(etcd_leader|deploy_path)"\\) => Members.java
-                    "down_peers"                             => RegionScan.java
+                    "(state_name|down_peers)"                => ''
+                    "(etcd_leader|deploy_path)"\\)           => ''
                     currentStep:                             => OperatorText.java
                     """)
     void onlyTheseFilesMatch(String regex, String files) throws IOException {

@@ -72,7 +72,7 @@ class TemporarySettingsTest {
                     .on(
                             "GET " + API + "schedulers?status=paused&timestamp=true",
                             200,
-                            json("['s']"))
+                            json("[{'name':'s'}]"))
                     .on("GET " + API + "checker/merge?timestamp=true", 200, json("{'paused':true}"))
                     .on(
                             "GET " + API + "config/region-label/rules",

@@ -176,10 +176,10 @@ public final class ApiJson {
                                 StrictReaders.expect(in, JsonToken.START_OBJECT, "an object"));
             };
         } catch (JsonProcessingException e) {
-            // jackson-jr wraps what its extensions throw.
-            if (e.getCause() instanceof InvalidJsonException invalid) {
-                throw invalid;
-            }
+            // jackson-jr and reflection wrap what an extension or a record's constructor throws.
+for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+if (cause instanceof InvalidJsonException invalid) { throw invalid; }
+}
             throw e;
         }
     }

@@ -123,6 +123,10 @@ class ApiJsonTest {
     /** Returns a document with the required fields of a record, and no others. */
     private static Map<String, Object> sample(Class<?> record) {
         Map<String, Object> fields = new HashMap<>();
+        if (record == RegionApi.RegionInfo.class) {
+ // Its constructor requires these, unless the region stands for a placement.
+ fields.putAll(Map.of("start_key", "", "end_key", "", "approximate_size", 1));
+}
         for (RecordField field : RecordField.of(record)) {
             Class<?> type = field.accessor().getReturnType();
             if (field.presence() == Presence.REQUIRED) {

@@ -192,10 +192,10 @@ class RolesTest {
         byte[] nested = HexFormat.of().parseHex("3080".repeat(20_000));
         String chain = Base64.getUrlEncoder().withoutPadding().encodeToString(nested);
         assertEquals(
-                400,
+                "400",
                 roles.withCertificate("pd1", "admin")
                         .call("GET /pd/api/v1/admin/certificates/check?chain=peer." + chain, "")
-                        .status());
+                        .text().substring(0, 3));
     }
 
     private static String checkCertificate(String use, String name) throws Exception {

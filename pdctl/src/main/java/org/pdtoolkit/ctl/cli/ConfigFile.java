@@ -197,7 +197,7 @@ public final class ConfigFile {
     /**
      * Returns the context to use when {@code --context} is not given, or an empty string for none.
      */
-    String current() {
+    public String current() {
         String told = console.env("PDCTL_CONTEXT");
         return told.isEmpty() ? saved() : told;
     }

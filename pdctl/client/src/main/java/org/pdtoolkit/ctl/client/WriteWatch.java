@@ -19,8 +19,7 @@ import org.pdtoolkit.api.StoreApi;
 
 /**
  * Finds out whether a command has changed anything. PD's response to a write does not say, so the
- * watch reads what the write is about before and after it. A command counts as having changed
- * nothing only if that is proven.
+ * watch reads what the write is about before and after it. A write counts as having changed nothing only if that is proven.
  *
  * <p>A watch belongs to the thread that runs the command.
  */
@@ -46,10 +45,10 @@ public final class WriteWatch implements AutoCloseable {
         OF_THREAD.set(outer);
     }
 
-    /** Returns whether the command has changed anything; empty if it is not being watched. */
+    /** Returns whether the command has changed anything; empty if it is no write, or unwatched. */
     public static Optional<Boolean> changed() {
         return Optional.ofNullable(OF_THREAD.get())
-                .map(watch -> watch.sawChange || !watch.sawNoChange);
+                .filter(watch -> watch.sawChange || watch.sawNoChange).map(watch -> watch.sawChange);
     }
 
     /** Records that the command has found its work done, and needs no write for it. */
@@ -57,7 +56,8 @@ public final class WriteWatch implements AutoCloseable {
         record(false);
     }
 
-    static void record(boolean changed) {
+    /** Records a write that does not go through {@link PdClient}, such as one to a file. */
+public static void record(boolean changed) {
         WriteWatch watch = OF_THREAD.get();
         if (watch != null) {
             watch.sawChange |= changed;
@@ -145,7 +145,12 @@ public final class WriteWatch implements AutoCloseable {
                                     name ->
                                             client.call(WHAT, SchedulingApi.CONFIG.at(name))
                                                     .body()));
-        } else if (write.is(SchedulingApi.PAUSE_SCHEDULER)) {
+        }
+return otherSubject(client, write);
+}
+
+private static Object otherSubject(PdClient client, Request write) {
+if (write.is(SchedulingApi.PAUSE_SCHEDULER)) {
             return Set.copyOf(client.get(WHAT, SchedulingApi.PAUSES));
         } else if (write.is(MemberApi.SET_PRIORITY)) {
             return client.members().members().stream()

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.context;
 
+import org.pdtoolkit.ctl.client.WriteWatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +110,8 @@ public final class ContextCommand {
         ConfigFile config = ConfigFile.read(call.session().console());
         String name = call.argument(0);
         config.require(name);
-        config.saveCurrent(name);
+        WriteWatch.record(!name.equals(config.current()));
+config.saveCurrent(name);
         call.session()
                 .use(
                         GlobalOptions.inContext(config, name)
@@ -154,7 +156,8 @@ public final class ContextCommand {
                     "cannot write the configuration file: " + e.getMessage(),
                     "check the file's permissions and the free disk space");
         }
-        call.success(Map.of("context", name, "file", file.toString()));
+        WriteWatch.record(true);
+call.success(Map.of("context", name, "file", file.toString()));
     }
 
     private static void remove(Invocation call) {
@@ -185,7 +188,8 @@ public final class ContextCommand {
                             + file,
                     "edit the file that defines the context, such as /etc/pdctl/config.toml");
         }
-        // Print the address of the removed context, so that the user can add it again if needed.
+        WriteWatch.record(true);
+// Print the address of the removed context, so that the user can add it again if needed.
         call.success(Map.of("context", name, "pd", config.text(name, "pd")));
     }
 

@@ -67,7 +67,7 @@ NONE     | true  | 0 | 1 |   | true  |     |   | CONFIRM           |
                         0,
                         List.of(1L, 2L),
                         List.of(),
-                        UnregisteredStores.of(null),
+                        new UnregisteredStores(false, List.of(), List.of()),
                         List.of(2L));
 
         assertEquals(
