@@ -16,7 +16,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
  * Injects faults into a healthy mock of an original PD, and checks that {@code doctor} reports
@@ -432,18 +434,29 @@ config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
     }
 
     @Test
-    void anInternalErrorKeepsTheTableAndDebugPrintsItsStack() {
+    void anInvalidResponseFailsOnlyItsCheck() {
         responses.put(
                 "admin/failures",
                 "{'internal_errors':[{'last_time':'never'}],'invalid_records':[]}");
 
-        Cli cli = doctor("--debug");
+        Cli cli = doctor();
 
-        assertEquals(1, cli.exit());
+        assertEquals(9, cli.exit());
         assertTrue(cli.out().contains("4 of 4 stores are up"), cli.out());
-        assertTrue(
-                cli.err().contains("\n    at org.pdtoolkit.ctl.command.doctor.FailureChecks."),
-                cli.err());
+        assertTrue(cli.out().contains("the field 'last_time' is"), cli.out());
+    }
+
+    @Test
+    void anInternalErrorKeepsTheOtherChecksAndIsThrownAfterThem() {
+        CheckReport report = new CheckReport("doctor");
+        IllegalStateException bug = new IllegalStateException("bug");
+
+        report.attempt("errors", () -> { throw bug; });
+        report.attempt("stores", () -> report.ok("stores", "all are up"));
+
+        assertEquals(1, report.count(CheckReport.Verdict.OK));
+        assertEquals(1, report.count(CheckReport.Verdict.WARNING));
+        assertEquals(bug, assertThrows(IllegalStateException.class, report::rethrowInternalError));
     }
 
     @Test
@@ -510,7 +523,7 @@ config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
         byte[] request = new byte[8192];
         assertTrue(socket.getInputStream().read(request) > 0);
         String date = "Date: Fri, 31 Dec 1999 23:59:59 GMT\r\n";
-        String body = "{\"members\":[],\"internal_errors\":[],\"invalid_records\":[]}";
+        String body = "{\"header\":{\"cluster_id\":9},\"members\":[]," + "\"internal_errors\":[],\"invalid_records\":[]}";
         String answer =
                 "HTTP/1.1 200 OK\r\n"
                         + date

@@ -90,7 +90,7 @@ class MemberReloadTest {
                     404 | 404 page not found            | unsupported | 1 | it is a pd-server
                     403 | needs role admin              | failed      | 8 | needs role admin
                     421 | for another member            | failed      | 1 | for another member
-                    200 | {}                            | failed      | 1 | not a reload result
+                    200 | {}                            | failed      | 1 | is missing
                     """)
     void reportsEachFailure(int status, String body, String result, int exit, String message) {
         twoMembers();

@@ -23,6 +23,7 @@ abstract class MigrateFixture {
     static final String CONFIG =
             """
             {'name':'NAME','data-dir':'/data/NAME','client-urls':'http://0.0.0.0:2379','lease':5,
+             'advertise-client-urls':'http://h:2379',
              'schedule':{'leader-schedule-limit':4,'low-space-ratio':0.8,'newer-setting':1},
              'replication':{'enable-placement-rules':'true'},'enable-local-tso':false,
              'security':{'cert-path':'','encryption':{'data-encryption-method':'plaintext'}}}\

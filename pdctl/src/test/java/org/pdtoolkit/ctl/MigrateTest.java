@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.Inspection;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 
 /** Tests {@code migrate} against two mock members of pd-server. JSON has apostrophes here. */
@@ -358,9 +359,7 @@ safe points        | v1/gc/safepoint | ticdc | other
                 if (!term.equals("-") && program.equals("pd-node")) {
                     Files.writeString(
                             evidence.resolve(name + ".json"),
-                            "{\"applied\":{\"term\":1},\"log\":{\"base_term\":1,\"last_term\":"
-                                    + term
-                                    + "}}");
+                            Abbreviated.complete(Inspection.class, "{\"applied\":{\"term\":1},\"log\":{\"base_term\":1,\"last_term\":" + term + "}}"));
                 } else if (!term.equals("-")) {
                     WalFiles.write(evidence.resolve(name), term);
                 }
@@ -414,7 +413,7 @@ safe points        | v1/gc/safepoint | ticdc | other
         String systemd = run("migrate", "plan", "--unit", "pd@{name}").out();
         assertEquals(
                 "pd@pd2\n/data/$(id) `pd2`;'\nname = \"pd2\"\nclient-urls ="
-                        + " \"http://0.0.0.0:2379\"\n"
+                        + " \"http://0.0.0.0:2379\"\nadvertise-client-urls = \"http://h:2379\"\n"
                         + "security.cert-path = \"/a \\\\b.pem\"\nannounced-version = \"v8.5.3\"\n",
                 secondMember(systemd));
 

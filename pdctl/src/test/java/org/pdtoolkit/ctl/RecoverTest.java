@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.Inspection;
 
 /**
  * Tests the decisions of {@code recover} in states that real members reach only by chance. The
@@ -154,9 +155,9 @@ class RecoverTest {
         String compacted =
                 "{\"identity\":{\"member_id\":%d},"
                         + "\"log\":{\"last_index\":61,\"last_term\":0,\"base_term\":5}}";
-        Path file = Files.writeString(folder.resolve("b.json"), compacted.formatted(2));
+        Path file = Files.writeString(folder.resolve("b.json"), Abbreviated.complete(Inspection.class, compacted.formatted(2)));
         assertPrints(6, "Make b the only member", recover("--lost=b,c", "--inspected=" + file));
-        Files.writeString(file, compacted.formatted(99));
+        Files.writeString(file, Abbreviated.complete(Inspection.class, compacted.formatted(99)));
         assertPrints(2, "not in this cluster", recover("--lost=b,c", "--inspected=" + file));
         Files.writeString(file, "");
         assertPrints(2, "does not describe", recover("--lost=b,c", "--inspected=" + file));

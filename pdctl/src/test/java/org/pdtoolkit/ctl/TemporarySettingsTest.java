@@ -33,7 +33,7 @@ class TemporarySettingsTest {
                             call ->
                                     call.reply(
                                             proto(3, call.request().number(1) == 7 ? 9_030 : -1)))
-                    .get("v1/config/schedule", "{}");
+                    .get("/pd/api/v1/config/schedule", 200, "{}");
             assertEquals(
                     """
                     KIND     NAME                   VALUE  EXPIRES
@@ -72,7 +72,7 @@ class TemporarySettingsTest {
                     .on(
                             "GET " + API + "schedulers?status=paused&timestamp=true",
                             200,
-                            json("[{'name':'s'}]"))
+                            json("[{'name':'s','paused_at':'2026-01-01T00:00:00Z'," + "'resume_at':'2099-01-01T00:00:00Z'}]"))
                     .on("GET " + API + "checker/merge?timestamp=true", 200, json("{'paused':true}"))
                     .on(
                             "GET " + API + "config/region-label/rules",

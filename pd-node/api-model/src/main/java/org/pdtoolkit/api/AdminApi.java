@@ -94,8 +94,7 @@ public final class AdminApi {
      *
      * @param actions by store
      */
-    public record RecoveryStage(
-            @Omitted String info,
+    public record RecoveryStage(String info,
             @Omitted String time,
             @Omitted Map<String, List<String>> actions,
             @Omitted List<String> details) {}

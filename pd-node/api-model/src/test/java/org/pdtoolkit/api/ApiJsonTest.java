@@ -99,9 +99,10 @@ class ApiJsonTest {
     @ParameterizedTest
     @MethodSource("responses")
     void writesEveryIdUnsigned(Class<?> type) {
+// A keyspace has an id of 32 bits.
         for (RecordField field : RecordField.of(type)) {
             boolean id =
-                    field.name().matches("(.*_)?ids?")
+                    field.name().matches("(?!keyspace)(.*_)?ids?") && type != KeyspaceApi.Keyspace.class
                             && field.type().getTypeName().matches(".*([.<]Long>?|long)");
             assertFalse(id && !field.unsigned(), type.getName() + " " + field.name());
         }
@@ -139,7 +140,7 @@ class ApiJsonTest {
                                     case "Map" -> new HashMap<>();
                                     case "Instant" -> Instant.EPOCH.toString();
                                     case "String" -> "text";
-                                    case "boolean", "Boolean" -> true;
+                                    case "boolean", "Boolean" -> false;
                                     default -> 1;
                                 });
             }

@@ -127,7 +127,8 @@ config/temporary | [{'name':'schedule.region-schedule-limit','value':'0'}] | tem
 schedulers       | []                            | scheduler add balance-region
 stores/limit     | {'4':{'add-peer':0.01}}       | store limit 4 15 add-peer
 operators        | []                            | PD moves no region there
-schedulers?status=paused&timestamp=true | [{'name':'balance-region-scheduler'}] | is paused
+schedulers?status=paused&timestamp=true | [{'name':'balance-region-scheduler',\
+'paused_at':'2026-01-01T00:00:00Z','resume_at':'2099-01-01T00:00:00Z'}] | is paused
 config/region-label/rules | [{'labels':[{'key':'schedule','value':'deny'}]}] | deny
 """)
     void blockedBalancingNeverSucceeds(String path, String response, String cause) {
