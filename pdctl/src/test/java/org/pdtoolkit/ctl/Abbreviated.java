@@ -48,7 +48,11 @@ public final class Abbreviated {
                     1,
                     "region_weight",
                     1,
-                    "max-merge-region-keys", 540_000, "enable-placement-rules", "false", "state_name",
+                    "max-merge-region-keys",
+                    540_000,
+                    "enable-placement-rules",
+                    "false",
+                    "state_name",
                     "Up");
 
     private static final List<Class<?>> APIS =
@@ -101,7 +105,7 @@ public final class Abbreviated {
     }
 
     /** Completes the JSON of a record. */
-public static String complete(Type type, String body) {
+    public static String complete(Type type, String body) {
         Object tree = Cancellation.orElse(() -> Json.parse(body), null);
         Object completed = complete(type, tree);
         return Objects.equals(tree, completed) ? body : Json.compact(completed);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the field {@code changed} in cases that real members, in ChangedTest, cannot show. */
+/** Tests the field {@code changed} with failing reads. SettingsGuideTest repeats real writes. */
 class ChangedFieldTest {
     private static final String STORES = "GET /pd/api/v1/stores?state=0&state=1&state=2";
     private static final String WRITE = "POST /pd/api/v1/store/1/weight";
@@ -33,7 +33,8 @@ class ChangedFieldTest {
     })
     void isFalseOnlyIfBothReadsProveIt(int before, int after, String moving, String changed) {
         String list = "{\"stores\":[{\"store\":{\"id\":1},\"status\":{\"%s\":%d}}]}";
-        pd.on(STORES, before, list.formatted(moving, 2)).on(STORES, after, list.formatted(moving, 1));
+        pd.on(STORES, before, list.formatted(moving, 2))
+                .on(STORES, after, list.formatted(moving, 1));
 
         Cli cli = weigh("--jq", ".changed");
 
@@ -44,6 +45,7 @@ class ChangedFieldTest {
     @Test
     void costsNoRequestInAFormatThatDoesNotShowIt() {
         assertEquals(0, weigh("-o", "raw").exit());
-        assertEquals(List.of(), pd.requests().stream().filter(one -> one.startsWith(STORES)).toList());
+        assertEquals(
+                List.of(), pd.requests().stream().filter(one -> one.startsWith(STORES)).toList());
     }
 }

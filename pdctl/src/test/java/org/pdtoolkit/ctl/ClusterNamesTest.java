@@ -25,7 +25,7 @@ class ClusterNamesTest {
     void namesWhatPdHas(String kind, String page, String body, String names) {
         try (PdServer pd = PdServer.abbreviated()) {
             String call = "GET /pd/api/" + page;
- pd.verbatim(call, kind.equals("settings") ? body : Abbreviated.response(call, body));
+            pd.verbatim(call, kind.equals("settings") ? body : Abbreviated.response(call, body));
             pd.on("GET /pd/api/v1/config/replicate", 200, "{}");
 
             Cli cli = Cli.run("-u", pd.url(), "__names", kind);

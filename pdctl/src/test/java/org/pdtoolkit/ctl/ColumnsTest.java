@@ -17,7 +17,10 @@ class ColumnsTest {
 
     private String shown(String page, String body, String... words) {
         String call = "GET /pd/api/v1/" + page;
-pd.on(call, 200, page.startsWith("hotspot/regions") ? Abbreviated.response(call, body) : body);
+        pd.on(
+                call,
+                200,
+                page.startsWith("hotspot/regions") ? Abbreviated.response(call, body) : body);
         String[] line = new String[words.length + 2];
         line[0] = "-u";
         line[1] = pd.url();

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -18,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
  * Injects faults into a healthy mock of an original PD, and checks that {@code doctor} reports
@@ -451,7 +451,11 @@ config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
         CheckReport report = new CheckReport("doctor");
         IllegalStateException bug = new IllegalStateException("bug");
 
-        report.attempt("errors", () -> { throw bug; });
+        report.attempt(
+                "errors",
+                () -> {
+                    throw bug;
+                });
         report.attempt("stores", () -> report.ok("stores", "all are up"));
 
         assertEquals(1, report.count(CheckReport.Verdict.OK));
@@ -523,7 +527,11 @@ config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
         byte[] request = new byte[8192];
         assertTrue(socket.getInputStream().read(request) > 0);
         String date = "Date: Fri, 31 Dec 1999 23:59:59 GMT\r\n";
-        String body = "{\"header\":{\"cluster_id\":9},\"members\":[]," + "\"internal_errors\":[],\"invalid_records\":[]}";
+        String body =
+                "{\"header\":{\"cluster_id\":9},\"members\":[],"
+                        + "\"internal_errors\":[],\"invalid_records\":[]}";
+        String[] line = new String(request, StandardCharsets.US_ASCII).split(" ", 3);
+        body = Abbreviated.response(line[0] + " " + line[1], body);
         String answer =
                 "HTTP/1.1 200 OK\r\n"
                         + date

@@ -132,7 +132,8 @@ class FormatsTest {
 
     @Test
     void aTextFromAServerIsNoFormulaInASpreadsheet() {
-        pd.verbatim("GET /pd/api/v1/health",
+        pd.verbatim(
+                "GET /pd/api/v1/health",
                 """
                 [{"name":"=1+1","a":"@SUM(1)","b":"-3","c":-3,"d":"-x","e":"\\t=1","f":"\\"=1",\
                 "g":"a=b"}]\

@@ -91,7 +91,11 @@ class GoldenTest {
     }
 
     private static String filled(String text, PdServer pd) {
-        return text.replace("\"<UNIX_NANO>\"", "1700000000000000000").replace("\"<UNIX_SEC>\"", "1700000000").replace("\"<N>\"", "1").replace("<TIME>", "2023-11-14T22:13:20Z").replace("\"<CLUSTER_ID>\"", "7312605321862345678")
+        return text.replace("\"<UNIX_NANO>\"", "1700000000000000000")
+                .replace("\"<UNIX_SEC>\"", "1700000000")
+                .replace("\"<N>\"", "1")
+                .replace("<TIME>", "2023-11-14T22:13:20Z")
+                .replace("\"<CLUSTER_ID>\"", "7312605321862345678")
                 .replace("\"<MEMBER_ID:pd1>\"", "17812345678901234561")
                 .replace("\"<MEMBER_ID:pd2>\"", "78123456789012345")
                 .replace("\"<MEMBER_ID:pd3>\"", "9223372036854775809")

@@ -35,7 +35,9 @@ class HealthTest {
         for (String health : healthy.split(",")) {
             number++;
             body.append(number == 1 ? "[" : ",").append("{\"name\":\"pd").append(number);
-            body.append("\",\"member_id\":0,\"client_urls\":[],\"health\":").append(health).append('}');
+            body.append("\",\"member_id\":0,\"client_urls\":[],\"health\":")
+                    .append(health)
+                    .append('}');
         }
         try (PdServer pd = PdServer.abbreviated().on(HEALTH, 200, body + "]")) {
             Cli cli =

@@ -94,7 +94,11 @@ class MemberReloadTest {
                     """)
     void reportsEachFailure(int status, String body, String result, int exit, String message) {
         twoMembers();
-        if (status == 200) { pd2.verbatim(RELOAD, body); } else { pd2.on(RELOAD, status, body); }
+        if (status == 200) {
+            pd2.verbatim(RELOAD, body);
+        } else {
+            pd2.on(RELOAD, status, body);
+        }
 
         Cli all = reload("");
         Cli alone = reload("pd2");

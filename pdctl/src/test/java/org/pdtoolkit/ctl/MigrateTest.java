@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Inspection;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.Inspection;
 
 /** Tests {@code migrate} against two mock members of pd-server. JSON has apostrophes here. */
 class MigrateTest extends MigrateFixture {
@@ -100,7 +100,7 @@ jobs       | v1/config/region-label/rules | 'deny' | 'deny','ttl':'5m'
 jobs       | v1/admin/cluster/markers/snapshot-recovering | false | true
 jobs       | v1/admin/unsafe/remove-failed-stores/show | No on-going | Collecting for
 stores     | v1/stores | Up | Offline
-stores routes | v1/stores | {'stores' | not JSON
+stores     | v1/stores | {'stores' | not JSON
 features   | v1/config | plaintext | aes128-ctr
 features   | v1/config | 'enable-local-tso':false | 'enable-local-tso':true
 schedulers | v1/schedulers | evict-leader | user-plugin
@@ -359,7 +359,11 @@ safe points        | v1/gc/safepoint | ticdc | other
                 if (!term.equals("-") && program.equals("pd-node")) {
                     Files.writeString(
                             evidence.resolve(name + ".json"),
-                            Abbreviated.complete(Inspection.class, "{\"applied\":{\"term\":1},\"log\":{\"base_term\":1,\"last_term\":" + term + "}}"));
+                            Abbreviated.complete(
+                                    Inspection.class,
+                                    "{\"applied\":{\"term\":1},\"log\":{\"base_term\":1,\"last_term\":"
+                                            + term
+                                            + "}}"));
                 } else if (!term.equals("-")) {
                     WalFiles.write(evidence.resolve(name), term);
                 }
@@ -556,8 +560,10 @@ safe points        | v1/gc/safepoint | ticdc | other
         "v1/stores, state_name, stores"
     })
     void checkDoesNotTakeAMissingFieldForZero(String path, String field, String check) {
-        String whole = Abbreviated.response("GET /pd/api/" + path, pages.get(path).replace('\'', '"'));
-        members.forEach(member -> member.get("/pd/api/" + path, 200, whole.replace(field, "renamed")));
+        String whole =
+                Abbreviated.response("GET /pd/api/" + path, pages.get(path).replace('\'', '"'));
+        members.forEach(
+                member -> member.get("/pd/api/" + path, 200, whole.replace(field, "renamed")));
         Cli cli = run("migrate", "check");
         assertEquals(7, cli.exit(), cli.out());
         assertTrue(

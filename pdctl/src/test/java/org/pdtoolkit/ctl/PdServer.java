@@ -150,7 +150,8 @@ public final class PdServer implements AutoCloseable {
 
     /** Adds a successful response that is not completed. */
     public PdServer verbatim(String methodAndPath, String body) {
-        replies.computeIfAbsent(methodAndPath, k -> new ArrayDeque<>()).add(new Reply(OPEN, 200, body));
+        replies.computeIfAbsent(methodAndPath, k -> new ArrayDeque<>())
+                .add(new Reply(OPEN, 200, body));
         return this;
     }
 

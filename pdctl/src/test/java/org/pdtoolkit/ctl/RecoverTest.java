@@ -155,7 +155,10 @@ class RecoverTest {
         String compacted =
                 "{\"identity\":{\"member_id\":%d},"
                         + "\"log\":{\"last_index\":61,\"last_term\":0,\"base_term\":5}}";
-        Path file = Files.writeString(folder.resolve("b.json"), Abbreviated.complete(Inspection.class, compacted.formatted(2)));
+        Path file =
+                Files.writeString(
+                        folder.resolve("b.json"),
+                        Abbreviated.complete(Inspection.class, compacted.formatted(2)));
         assertPrints(6, "Make b the only member", recover("--lost=b,c", "--inspected=" + file));
         Files.writeString(file, Abbreviated.complete(Inspection.class, compacted.formatted(99)));
         assertPrints(2, "not in this cluster", recover("--lost=b,c", "--inspected=" + file));

@@ -72,7 +72,9 @@ class TemporarySettingsTest {
                     .on(
                             "GET " + API + "schedulers?status=paused&timestamp=true",
                             200,
-                            json("[{'name':'s','paused_at':'2026-01-01T00:00:00Z'," + "'resume_at':'2099-01-01T00:00:00Z'}]"))
+                            json(
+                                    "[{'name':'s','paused_at':'2026-01-01T00:00:00Z',"
+                                            + "'resume_at':'2099-01-01T00:00:00Z'}]"))
                     .on("GET " + API + "checker/merge?timestamp=true", 200, json("{'paused':true}"))
                     .on(
                             "GET " + API + "config/region-label/rules",
@@ -87,7 +89,9 @@ class TemporarySettingsTest {
                             "POST "
                                     + API
                                     + "config/region-label/rule "
-                                    + json("{'id':'b','labels':[{'key':'k'}]}"));
+                                    + json(
+                                            "{'id':'b','index':0,'labels':[{'key':'k','value':''}],"
+                                                    + "'rule_type':'','data':[]}"));
             writes.forEach(write -> pd.on(write.replaceFirst(" \\{.*", ""), 200, ""));
 
             assertEquals(2, run(pd.url(), "config delete temporary").exit());

@@ -94,7 +94,8 @@ public final class AdminApi {
      *
      * @param actions by store
      */
-    public record RecoveryStage(String info,
+    public record RecoveryStage(
+            String info,
             @Omitted String time,
             @Omitted Map<String, List<String>> actions,
             @Omitted List<String> details) {}

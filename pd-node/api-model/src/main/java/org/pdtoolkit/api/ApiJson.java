@@ -177,9 +177,11 @@ public final class ApiJson {
             };
         } catch (JsonProcessingException e) {
             // jackson-jr and reflection wrap what an extension or a record's constructor throws.
-for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-if (cause instanceof InvalidJsonException invalid) { throw invalid; }
-}
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (cause instanceof InvalidJsonException invalid) {
+                    throw invalid;
+                }
+            }
             throw e;
         }
     }

@@ -99,10 +99,11 @@ class ApiJsonTest {
     @ParameterizedTest
     @MethodSource("responses")
     void writesEveryIdUnsigned(Class<?> type) {
-// A keyspace has an id of 32 bits.
+        // A keyspace has an id of 32 bits.
         for (RecordField field : RecordField.of(type)) {
             boolean id =
-                    field.name().matches("(?!keyspace)(.*_)?ids?") && type != KeyspaceApi.Keyspace.class
+                    field.name().matches("(?!keyspace)(.*_)?ids?")
+                            && type != KeyspaceApi.Keyspace.class
                             && field.type().getTypeName().matches(".*([.<]Long>?|long)");
             assertFalse(id && !field.unsigned(), type.getName() + " " + field.name());
         }
@@ -125,9 +126,9 @@ class ApiJsonTest {
     private static Map<String, Object> sample(Class<?> record) {
         Map<String, Object> fields = new HashMap<>();
         if (record == RegionApi.RegionInfo.class) {
- // Its constructor requires these, unless the region stands for a placement.
- fields.putAll(Map.of("start_key", "", "end_key", "", "approximate_size", 1));
-}
+            // Its constructor requires these, unless the region stands for a placement.
+            fields.putAll(Map.of("start_key", "", "end_key", "", "approximate_size", 1));
+        }
         for (RecordField field : RecordField.of(record)) {
             Class<?> type = field.accessor().getReturnType();
             if (field.presence() == Presence.REQUIRED) {

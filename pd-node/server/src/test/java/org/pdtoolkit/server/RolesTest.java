@@ -195,7 +195,8 @@ class RolesTest {
                 "400",
                 roles.withCertificate("pd1", "admin")
                         .call("GET /pd/api/v1/admin/certificates/check?chain=peer." + chain, "")
-                        .text().substring(0, 3));
+                        .text()
+                        .substring(0, 3));
     }
 
     private static String checkCertificate(String use, String name) throws Exception {

@@ -8,4 +8,6 @@ import org.pdtoolkit.api.Nullable;
 public record Success(
         @Doc(oneOf = "success") String status,
         @Doc("PD's message, if any") @Nullable String message,
-        @Doc("of a write to the cluster or to a context: false if all was already as asked") @Nullable Boolean changed) {}
+        @Doc("of a write to the cluster or to a context: false if all was already as asked")
+                @Nullable
+                Boolean changed) {}

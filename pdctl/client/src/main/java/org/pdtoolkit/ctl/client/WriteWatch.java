@@ -19,7 +19,8 @@ import org.pdtoolkit.api.StoreApi;
 
 /**
  * Finds out whether a command has changed anything. PD's response to a write does not say, so the
- * watch reads what the write is about before and after it. A write counts as having changed nothing only if that is proven.
+ * watch reads what the write is about before and after it. A write counts as having changed nothing
+ * only if that is proven.
  *
  * <p>A watch belongs to the thread that runs the command.
  */
@@ -48,7 +49,8 @@ public final class WriteWatch implements AutoCloseable {
     /** Returns whether the command has changed anything; empty if it is no write, or unwatched. */
     public static Optional<Boolean> changed() {
         return Optional.ofNullable(OF_THREAD.get())
-                .filter(watch -> watch.sawChange || watch.sawNoChange).map(watch -> watch.sawChange);
+                .filter(watch -> watch.sawChange || watch.sawNoChange)
+                .map(watch -> watch.sawChange);
     }
 
     /** Records that the command has found its work done, and needs no write for it. */
@@ -57,7 +59,7 @@ public final class WriteWatch implements AutoCloseable {
     }
 
     /** Records a write that does not go through {@link PdClient}, such as one to a file. */
-public static void record(boolean changed) {
+    public static void record(boolean changed) {
         WriteWatch watch = OF_THREAD.get();
         if (watch != null) {
             watch.sawChange |= changed;
@@ -146,11 +148,11 @@ public static void record(boolean changed) {
                                             client.call(WHAT, SchedulingApi.CONFIG.at(name))
                                                     .body()));
         }
-return otherSubject(client, write);
-}
+        return otherSubject(client, write);
+    }
 
-private static Object otherSubject(PdClient client, Request write) {
-if (write.is(SchedulingApi.PAUSE_SCHEDULER)) {
+    private static Object otherSubject(PdClient client, Request write) {
+        if (write.is(SchedulingApi.PAUSE_SCHEDULER)) {
             return Set.copyOf(client.get(WHAT, SchedulingApi.PAUSES));
         } else if (write.is(MemberApi.SET_PRIORITY)) {
             return client.members().members().stream()

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import org.pdtoolkit.api.AuditApi;
 import java.util.List;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.AuditApi;

@@ -100,7 +100,8 @@ public record PeerLinks(Map<String, Set<String>> connected) {
                 : (joiner.name().isEmpty() ? "the learner" : joiner.name())
                         + " is still joining, but does not respond at "
                         + String.join(",", joiner.peerUrls())
-                        + "; if its join has failed, start it again or remove it:" + " pdctl member delete id "
+                        + "; if its join has failed, start it again or remove it:"
+                        + " pdctl member delete id "
                         + joiner.memberId();
     }
 }

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.context;
 
-import org.pdtoolkit.ctl.client.WriteWatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -111,7 +111,7 @@ public final class ContextCommand {
         String name = call.argument(0);
         config.require(name);
         WriteWatch.record(!name.equals(config.current()));
-config.saveCurrent(name);
+        config.saveCurrent(name);
         call.session()
                 .use(
                         GlobalOptions.inContext(config, name)
@@ -157,7 +157,7 @@ config.saveCurrent(name);
                     "check the file's permissions and the free disk space");
         }
         WriteWatch.record(true);
-call.success(Map.of("context", name, "file", file.toString()));
+        call.success(Map.of("context", name, "file", file.toString()));
     }
 
     private static void remove(Invocation call) {
@@ -189,7 +189,7 @@ call.success(Map.of("context", name, "file", file.toString()));
                     "edit the file that defines the context, such as /etc/pdctl/config.toml");
         }
         WriteWatch.record(true);
-// Print the address of the removed context, so that the user can add it again if needed.
+        // Print the address of the removed context, so that the user can add it again if needed.
         call.success(Map.of("context", name, "pd", config.text(name, "pd")));
     }
 

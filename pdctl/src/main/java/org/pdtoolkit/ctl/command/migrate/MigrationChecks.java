@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;

@@ -76,7 +76,12 @@ class ReleaseSamplesTest {
 
     private static String safePoints(long worker) {
         String point = "\"service %s\":{\"safe_point\":%d,\"expired_at\":9223372036854775807}";
-        return ("{\"cluster id\":1,\"timestamp\":%d,\"id\":%<d," + "\"settings\":{},\"safe points\":{" + point + "," + point + "}}")
+        return ("{\"cluster id\":1,\"timestamp\":%d,\"id\":%<d,"
+                        + "\"settings\":{},\"safe points\":{"
+                        + point
+                        + ","
+                        + point
+                        + "}}")
                 .formatted(100 - worker, "cdc", 80, "gc_worker", worker);
     }
 }
