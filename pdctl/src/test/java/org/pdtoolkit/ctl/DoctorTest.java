@@ -368,7 +368,8 @@ config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
         responses.put("stores?unregistered", "{'unregistered_stores':[{'id':7},{'id':8}]}");
         responses.put(
                 "gc/hold",
-                "{'held':true,'since':'2026-01-01T00:00:00Z','stores_not_restarted':[1,7],'keyspaces':[4294967295]}");
+                "{'held':true,'since':'2026-01-01T00:00:00Z',"
+                        + "'stores_not_restarted':[1,7],'keyspaces':[4294967295]}");
 
         Cli cli = doctor();
 

@@ -346,7 +346,8 @@ class HotMapTest {
                 "[]|expected an object",
                 "{'keys':['']}|the field 'samples' is missing",
                 "{'keys':['zz'],'samples':[]}|hexadecimal",
-                "{'keys':[''],'samples':[{'since':1,'until':2,'ranges':[[0,1]]}]}|fewer than five fields",
+                "{'keys':[''],'samples':[{'since':1,'until':2,'ranges':[[0,1]]}]}"
+                        + "|fewer than five fields",
                 "{'keys':[''],'samples':[{'since':1,'until':2,'ranges':[[1,1,0,0,1]]}]}|not listed",
                 "{'keys':[''],'samples':[{'since':1,'until':2,"
                         + "'ranges':[[0,1,0,0,1],[0,1,0,0,1]]}]}|key order",

@@ -361,7 +361,8 @@ safe points        | v1/gc/safepoint | ticdc | other
                             evidence.resolve(name + ".json"),
                             Abbreviated.complete(
                                     Inspection.class,
-                                    "{\"applied\":{\"term\":1},\"log\":{\"base_term\":1,\"last_term\":"
+                                    "{\"applied\":{\"term\":1},"
+                                            + "\"log\":{\"base_term\":1,\"last_term\":"
                                             + term
                                             + "}}"));
                 } else if (!term.equals("-")) {

@@ -131,12 +131,14 @@ class ArchitectureTest {
 
     private static final Pattern HANDLES_JSON =
             Pattern.compile(
-                    "Json\\.(parse|fields|tree|value)\\(|JsonParser|Map<(\\?, \\?|String, Object)>");
+                    "Json\\.(parse|fields|tree|value)\\(|JsonParser"
+                            + "|Map<(\\?, \\?|String, Object)>");
 
     /** A literal that starts like a path of the API, or a route that is put together. */
     private static final Pattern SPELLS_PATH =
             Pattern.compile(
-                    "\"/?(pd/|resource-manager/|api/)?(api/)?v[123]/|\"/(pd/api|debug|metrics|health)\\b"
+                    "\"/?(pd/|resource-manager/|api/)?(api/)?v[123]/"
+                            + "|\"/(pd/api|debug|metrics|health)\\b"
                             + "|(V1|V2|RESOURCES)\\s*\\+\\s*\"\\w|Route\\.of\\([^;]*?\"/");
 
     private static void holds(ArchRule rule) {

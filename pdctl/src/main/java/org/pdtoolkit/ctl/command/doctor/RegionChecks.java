@@ -192,17 +192,19 @@ final class RegionChecks {
         return cluster.get("the operators", SchedulingApi.OPERATORS).size();
     }
 
-    private void explain(String finding, RegionRepairs repairs, List<Long> worstFirst) {
+    private Obstacles obstaclesOf(List<Long> regions) {
         Obstacles obstacles = new Obstacles();
+        for (long region : regions) {
+            cluster.find("the explanation of a region", SchedulingApi.EXPLAIN_REGION.at(region))
+                    .ifPresent(obstacles::addAll);
+        }
+        return obstacles;
+    }
+
+    private void explain(String finding, RegionRepairs repairs, List<Long> worstFirst) {
         List<Long> examples = worstFirst.stream().limit(EXPLAINED_MAX).toList();
         // The regions check has the advice for a lost quorum.
-        for (long region : quorum.lost() > 0 ? List.<Long>of() : examples) {
-            obstacles.addAll(
-                    cluster.find(
-                                    "the explanation of a region",
-                                    SchedulingApi.EXPLAIN_REGION.at(region))
-                            .orElse(List.of()));
-        }
+        Obstacles obstacles = obstaclesOf(quorum.lost() > 0 ? List.of() : examples);
         int live = stores.tikvIn(StoreLiveness.State.LIVE).size();
         if (!obstacles.isEmpty()) {
             obstacles.warn(
