@@ -132,16 +132,14 @@ public final class Confirmation {
             answer = console.askTerminal(head + warning + "\n" + question, true);
         }
         if (answer == null) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "confirmation is required (confirm = \"always\"), but there is no"
                             + " terminal; nothing was changed: "
                             + warning,
                     "pass --yes to confirm");
         }
         if (!answer.strip().equals(expected)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "not confirmed: nothing was changed",
                     "type " + expected + " at the prompt, or pass --yes");
         }

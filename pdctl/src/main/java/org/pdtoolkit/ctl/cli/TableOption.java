@@ -118,10 +118,8 @@ public final class TableOption {
 
     private static TableInfo withKeys(TableInfo table) {
         if (table.view()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
-                    table.label() + " is a view or a sequence, which has no regions",
-                    LIST);
+            throw CtlException.notFound(
+                    table.label() + " is a view or a sequence, which has no regions", LIST);
         }
         return table;
     }
@@ -130,8 +128,7 @@ public final class TableOption {
     public static void requireKeys(Invocation call) {
         if (call.settings().connection().transport() instanceof Bundle bundle
                 && bundle.isRedacted()) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot select tables: the keys in this bundle are redacted",
                     "use a bundle that was collected with --no-redact");
         }
@@ -146,8 +143,7 @@ public final class TableOption {
         String database = database(schema, name.database());
         List<String> known = schema.tables(database).stream().map(TableInfo::name).toList();
         if (known.stream().anyMatch(name.table()::equalsIgnoreCase)) {
-            throw new CtlException(
-                    ExitCode.CANNOT_CONNECT,
+            throw CtlException.cannotConnect(
                     "TiDB lists " + SqlName.quote(name.table()) + " but cannot read its definition",
                     "check TiKV with 'pdctl doctor'");
         }
@@ -168,8 +164,7 @@ public final class TableOption {
     }
 
     private static CtlException notFound(String what, String closest) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 what + " does not exist",
                 closest.isEmpty() ? LIST : "did you mean " + SqlName.quote(closest) + "?");
     }

@@ -55,8 +55,7 @@ public final class UserFiles {
         try {
             Files.writeString(Path.of(name), text);
         } catch (IOException | InvalidPathException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot write " + name + ": " + reason(e),
                     "specify a writable file with --out",
                     e);

@@ -219,15 +219,13 @@ public final class CommandRunner implements Session.Runner {
 
     private static CtlException internalError(Throwable e) {
         if (e instanceof OutOfMemoryError) {
-            return new CtlException(
-                    ExitCode.FAILED,
+            return CtlException.failed(
                     "the result does not fit in pdctl's memory",
                     "'region scan' lists regions page by page; or allow more memory with"
                             + " _JAVA_OPTIONS=-Xmx2g",
                     e);
         }
-        return new CtlException(
-                ExitCode.FAILED,
+        return CtlException.failed(
                 "internal error in pdctl: " + e,
                 "this is a bug; rerun the command with --debug and report the output",
                 e);

@@ -8,7 +8,6 @@ import org.pdtoolkit.api.JsonSchema;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.table.TableJson;
 import org.pdtoolkit.ctl.preview.DryRunView;
@@ -98,20 +97,17 @@ final class SchemaCommand {
 
     private static Class<?> declaredBy(String path, CommandNode command) {
         if (command == null || command.action() == null) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "'" + path + (command == null ? "' is not a command" : "' needs a subcommand"),
                     "'pdctl help' lists the commands, and 'pdctl schema' prints all schemas");
         }
         if (command.schema() == null) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "'" + path + "' has no schema in pdctl: it prints PD's response unchanged",
                     "for commands that make a change, see 'pdctl schema success'");
         }
         if (command.schema() == void.class) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "'" + path + "' has no schema: it prints no result of its own as JSON",
                     "'pdctl help " + path + "' describes its output");
         }

@@ -18,7 +18,6 @@ import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Discovery;
 import org.pdtoolkit.ctl.model.MemberReport;
@@ -108,8 +107,7 @@ final class SessionCommands {
                         .noneMatch(line::has)
                 && !line.path().isEmpty()
                 && !WITHOUT_CLUSTER.contains(String.join(" ", line.path()))) {
-            throw new CtlException(
-                    ExitCode.CANNOT_CONNECT,
+            throw CtlException.cannotConnect(
                     "not connected: the change of cluster at " + session.failedSwitch() + " failed",
                     "commands run again after a 'connect' or 'context use' that succeeds");
         }

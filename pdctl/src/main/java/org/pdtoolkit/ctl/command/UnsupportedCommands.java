@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command;
 
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 
 /**
  * The pd-ctl commands that pdctl lacks, because pd-node has no such features. They fail with an
@@ -28,8 +27,7 @@ final class UnsupportedCommands {
                         name,
                         "Not available in pdctl; use pd-ctl with pd-server.",
                         call -> {
-                            throw new CtlException(
-                                    ExitCode.FAILED,
+                            throw CtlException.failed(
                                     "pdctl has no command '" + name + "'",
                                     "with pd-server, use pd-ctl; it is not supported by pd-node: "
                                             + why);

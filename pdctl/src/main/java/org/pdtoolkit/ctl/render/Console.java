@@ -229,8 +229,7 @@ public final class Console {
                 throw new CtlException(ExitCode.BROKEN_PIPE, "the output was closed", "", e);
             }
             boolean closed = why.contains("Bad file descriptor");
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot write the output: " + (closed ? "standard output is closed" : why),
                     closed ? "do not start pdctl with '>&-'" : "check whether the disk is full",
                     e);

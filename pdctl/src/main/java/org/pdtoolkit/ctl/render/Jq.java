@@ -24,7 +24,6 @@ import net.thisptr.jackson.jq.Version;
 import net.thisptr.jackson.jq.Versions;
 import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 
 /** A compiled jq expression. The jq library is large, so it is only loaded for {@code --jq}. */
 final class Jq {
@@ -73,8 +72,7 @@ final class Jq {
         } catch (JqBuiltins.Halt e) {
             return results;
         } catch (JsonProcessingException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "the jq expression failed on this response: " + firstLine(e),
                     "run with -o json and without --jq to see the response",
                     e);

@@ -69,8 +69,7 @@ final class Redirection {
             process.onExit().join();
             return exit == ExitCode.BROKEN_PIPE ? ExitCode.OK : exit;
         } catch (IOException e) {
-            throw new CtlException(
-                    ExitCode.FAILED, "cannot start sh: " + e.getMessage(), "check PATH", e);
+            throw CtlException.failed("cannot start sh: " + e.getMessage(), "check PATH", e);
         }
     }
 
@@ -84,8 +83,7 @@ final class Redirection {
             }
             return exit;
         } catch (IOException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot write " + e.getMessage(),
                     "check that the directory exists and is writable",
                     e);

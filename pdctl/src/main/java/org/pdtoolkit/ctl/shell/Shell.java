@@ -93,11 +93,8 @@ public final class Shell {
             }
             return shell.loop();
         } catch (IOException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot open the terminal",
-                    "pass a command as arguments instead",
-                    e);
+            throw CtlException.failed(
+                    "cannot open the terminal", "pass a command as arguments instead", e);
         }
     }
 

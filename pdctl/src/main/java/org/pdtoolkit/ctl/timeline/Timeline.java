@@ -209,8 +209,7 @@ public final class Timeline {
                 : new MemberRead<>(
                         read.member(),
                         null,
-                        new CtlException(
-                                ExitCode.CANNOT_CONNECT, actual + " responds at its address", ""));
+                        CtlException.cannotConnect(actual + " responds at its address", ""));
     }
 
     private List<String> notes(List<MemberRead<Covered>> reads, List<Gap> gaps) {

@@ -19,7 +19,6 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 
 /**
  * Reads the files of an untrusted zip archive in place, within size limits and with checksums. The
@@ -129,8 +128,7 @@ final class Archive {
     private static CtlException unreadableDirectory(String name, Exception cause) {
         String why = String.valueOf(cause.getMessage());
         if (why.contains("encrypted") || why.contains("compression method")) {
-            return new CtlException(
-                    ExitCode.FAILED,
+            return CtlException.failed(
                     "cannot read bundle "
                             + name
                             + ": it is encrypted, or not compressed with deflate",
@@ -201,13 +199,11 @@ final class Archive {
     }
 
     private static CtlException damaged(String name, String why, Throwable cause) {
-        return new CtlException(
-                ExitCode.FAILED, "bundle " + name + " is damaged: " + why, COLLECT_AGAIN, cause);
+        return CtlException.failed("bundle " + name + " is damaged: " + why, COLLECT_AGAIN, cause);
     }
 
     static CtlException foreign(String name, String why) {
-        return new CtlException(
-                ExitCode.FAILED,
+        return CtlException.failed(
                 name + " is not a debug bundle: " + why,
                 "pass one zip archive as 'pdctl debug bundle FILE' has saved it");
     }
@@ -217,8 +213,7 @@ final class Archive {
     }
 
     private static CtlException oversized(String name, String why) {
-        return new CtlException(
-                ExitCode.FAILED,
+        return CtlException.failed(
                 "bundle " + name + " is too large: " + why,
                 "check where the file came from; 'unzip -l' lists its contents without unpacking");
     }

@@ -13,7 +13,6 @@ import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ErrorDetails;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcReply;
 import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.client.Json;
@@ -73,14 +72,12 @@ public final class Bundle implements Transport {
                 return new Bundle(archive, Json.read(Manifest.class, text));
             }
         } catch (RuntimeException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     archive.damaged(Manifest.FILE + " is invalid").getMessage(),
                     "undo any edits to that file; --debug shows the cause",
                     e);
         }
-        throw new CtlException(
-                ExitCode.FAILED,
+        throw CtlException.failed(
                 "bundle "
                         + file
                         + " has format version "
@@ -184,8 +181,7 @@ public final class Bundle implements Transport {
             }
             byte[] bytes = body.readNBytes(Recordings.BODY_BYTES_MAX);
             if (body.read() >= 0) {
-                throw new CtlException(
-                        ExitCode.FAILED,
+                throw CtlException.failed(
                         "cannot " + request.what() + ": the response is larger than 256 MiB",
                         "'region scan' lists any number of regions, page by page");
             }
@@ -269,8 +265,7 @@ public final class Bundle implements Transport {
 
     private CtlException absent(Request request) {
         String route = Query.of(request.path()).path().replaceFirst("^" + Route.V1, "");
-        return new CtlException(
-                        ExitCode.FAILED,
+        return CtlException.failed(
                         "cannot " + request.what() + ": " + route + " is not in the bundle",
                         missingHint())
                 .because(Reason.NOT_IN_BUNDLE);

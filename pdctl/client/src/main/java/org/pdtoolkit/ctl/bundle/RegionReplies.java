@@ -22,7 +22,6 @@ import java.util.stream.StreamSupport;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.RegionLine;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 
 /** Computes the responses of PD's region endpoints from the region list of a bundle. */
 final class RegionReplies {
@@ -100,8 +99,7 @@ final class RegionReplies {
         if (region != null && startKey(region).equalsIgnoreCase(key) || endingAt(key) != null) {
             return key;
         }
-        throw new CtlException(
-                ExitCode.FAILED,
+        throw CtlException.failed(
                 "cannot look up key " + key + ": the keys in this bundle are redacted",
                 "look up the region by id, or use a start or end key as the bundle shows it");
     }

@@ -65,6 +65,26 @@ public final class CtlException extends RuntimeException {
         return new CtlException(ExitCode.USAGE, message, hint);
     }
 
+    public static CtlException failed(String message, String hint) {
+        return failed(message, hint, null);
+    }
+
+    public static CtlException failed(String message, String hint, Throwable cause) {
+        return new CtlException(ExitCode.FAILED, message, hint, cause);
+    }
+
+    public static CtlException refused(String message, String hint) {
+        return new CtlException(ExitCode.REFUSED, message, hint);
+    }
+
+    public static CtlException notFound(String message, String hint) {
+        return new CtlException(ExitCode.NOT_FOUND, message, hint);
+    }
+
+    public static CtlException cannotConnect(String message, String hint) {
+        return new CtlException(ExitCode.CANNOT_CONNECT, message, hint);
+    }
+
     /** Returns a copy with a more specific hint. */
     public CtlException withHint(String better) {
         return reworded(exit, getMessage(), better);

@@ -151,8 +151,7 @@ public record Endpoint(String base, boolean schemeGiven) {
      */
     public static List<Endpoint> of(MemberApi.Member member) {
         if (member.clientUrls().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.CANNOT_CONNECT,
+            throw CtlException.cannotConnect(
                     (member.name().isEmpty() ? "member " + member.id() : member.name())
                             + " has not published its client URLs yet",
                     "wait for its start with 'pdctl wait ready'");

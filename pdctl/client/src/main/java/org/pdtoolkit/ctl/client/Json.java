@@ -71,8 +71,7 @@ public final class Json {
 
     /** Returns the failure of a command whose response does not fit its type. */
     public static CtlException invalid(Exception cause) {
-        return new CtlException(
-                        ExitCode.FAILED,
+        return CtlException.failed(
                         "invalid response from PD: " + cause.getMessage(),
                         "check that the address is a PD client URL of a supported release, and"
                                 + " that no proxy changes the responses; -o raw prints the"

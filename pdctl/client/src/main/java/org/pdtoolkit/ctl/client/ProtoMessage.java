@@ -50,8 +50,7 @@ public final class ProtoMessage {
                 add(tag >>> TYPE_BITS, value);
             }
         } catch (IndexOutOfBoundsException e) {
-            throw new CtlException(
-                    ExitCode.FAILED, "the response is not a valid protobuf message", "", e);
+            throw CtlException.failed("the response is not a valid protobuf message", "", e);
         }
     }
 

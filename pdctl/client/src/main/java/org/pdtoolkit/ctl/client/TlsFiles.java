@@ -136,6 +136,6 @@ final class TlsFiles {
     }
 
     private static CtlException bad(String option, Path file, String what, String hint) {
-        return new CtlException(ExitCode.CANNOT_CONNECT, option + " " + file + " " + what, hint);
+        return CtlException.cannotConnect(option + " " + file + " " + what, hint);
     }
 }

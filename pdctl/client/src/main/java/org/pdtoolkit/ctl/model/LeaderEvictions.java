@@ -115,8 +115,7 @@ public final class LeaderEvictions {
         for (ConfigApi.StoredScheduler stored :
                 client.get("get the settings", ConfigApi.SCHEDULE).schedulersV2()) {
             if (stored.type().equals("evict-leader") && !stored.disable()) {
-                throw new CtlException(
-                                ExitCode.REFUSED,
+                throw CtlException.refused(
                                 "the new PD leader has not started " + MANUAL + " yet",
                                 "try again when the regions have reported, usually within two"
                                         + " minutes")

@@ -388,8 +388,7 @@ public record MemberStates(
         } catch (CtlException e) {
             return e;
         }
-        return new CtlException(
-                ExitCode.CANNOT_CONNECT,
+        return CtlException.cannotConnect(
                 "cannot get the members: no address returned a member list",
                 "retry when a member has finished starting");
     }
@@ -418,8 +417,7 @@ public record MemberStates(
         String label = member.name().isEmpty() ? member.id() : member.name();
         for (MemberReport other : found.reports()) {
             if (member.addresses().contains(other.source())) {
-                return new CtlException(
-                                ExitCode.CANNOT_CONNECT,
+                return CtlException.cannotConnect(
                                 other.source()
                                         + " is served by another member, with id "
                                         + other.identity().memberId(),
@@ -434,7 +432,7 @@ public record MemberStates(
             }
         }
         String why = member.name().isEmpty() ? "has never started" : "has no usable client URL";
-        return new CtlException(ExitCode.CANNOT_CONNECT, label + " " + why, "");
+        return CtlException.cannotConnect(label + " " + why, "");
     }
 
     /** Returns the members that vote, including those that have never started. */

@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.TransportFailure;
 
@@ -21,7 +20,7 @@ public record NoResponse(String url, Evidence evidence, CtlException failure) {
     }
 
     public NoResponse(String url, Evidence evidence, String message, String hint) {
-        this(url, evidence, new CtlException(ExitCode.CANNOT_CONNECT, message, hint));
+        this(url, evidence, CtlException.cannotConnect(message, hint));
     }
 
     static NoResponse of(Endpoint endpoint, CtlException failure) {

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.schedule.operator.AddLearner;
 import org.pdtoolkit.schedule.operator.EnterJoint;
 import org.pdtoolkit.schedule.operator.LeaveJoint;
@@ -44,8 +43,7 @@ final class OperatorSteps {
         for (String description : operators) {
             String regionId = OperatorText.of(description).region();
             if (regionId.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.FAILED,
+                throw CtlException.failed(
                         "cannot parse the running operator '" + description + "'",
                         "try again when 'pdctl operator show' no longer lists it");
             }

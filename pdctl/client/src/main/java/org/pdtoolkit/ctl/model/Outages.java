@@ -163,10 +163,8 @@ public final class Outages {
             OutageVerdict verdict = evaluate(stores, Set.of());
             for (OutageVerdict.Problem problem : verdict.problems()) {
                 if (problem.is(Cause.NO_SUCH_STORE)) {
-                    throw new CtlException(
-                            ExitCode.NOT_FOUND,
-                            problem.message(),
-                            "'pdctl store' lists the stores");
+                    throw CtlException.notFound(
+                            problem.message(), "'pdctl store' lists the stores");
                 }
             }
             if (!verdict.has(Cause.LAST_TIFLASH_REPLICA)

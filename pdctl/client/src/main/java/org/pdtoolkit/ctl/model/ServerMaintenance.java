@@ -16,7 +16,6 @@ import org.pdtoolkit.api.OutageApi;
 import org.pdtoolkit.api.OutageApi.StoreInMaintenance;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 
@@ -88,8 +87,7 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
         boolean moved = true;
         for (long id : stores) {
             if (!items.containsKey(id)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "the maintenance of store "
                                 + Long.toUnsignedString(id)
                                 + " has expired, or another user has ended it",

@@ -65,8 +65,7 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
 
         /** Returns the error for a command of another user. */
         public CtlException refusal(String hint) {
-            return new CtlException(
-                    ExitCode.REFUSED,
+            return CtlException.refused(
                     "store "
                             + Long.toUnsignedString(store)
                             + " is in maintenance: "

@@ -65,7 +65,7 @@ public final class StoreReturn {
         for (TiflashStatus status :
                 ParallelReads.map(tiflash, one -> TiflashStatus.read(client.connection(), one))) {
             if (!status.known()) {
-                throw new CtlException(ExitCode.REFUSED, status.problem(), UNKNOWN_HINT);
+                throw CtlException.refused(status.problem(), UNKNOWN_HINT);
             }
         }
     }

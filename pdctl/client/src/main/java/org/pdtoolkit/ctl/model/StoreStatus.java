@@ -12,7 +12,6 @@ import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.text.Sizes;
@@ -62,8 +61,7 @@ public record StoreStatus(StoreApi.Store item) {
     public static StoreStatus require(Map<Long, StoreStatus> stores, long id) {
         StoreStatus store = stores.get(id);
         if (store == null || store.isTombstone()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "store "
                             + Long.toUnsignedString(id)
                             + (store == null ? " does not exist" : " is a tombstone"),

@@ -13,7 +13,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.schedule.region.RegionRun;
 
 /**
@@ -130,8 +129,7 @@ public record Catalog(List<TableInfo> tables, String gap) {
 
     private static void requireTime(long deadline) {
         if (System.nanoTime() - deadline > 0) {
-            throw new CtlException(
-                    ExitCode.CANNOT_CONNECT, "TiDB is slow; --timeout waits for all names", "");
+            throw CtlException.cannotConnect("TiDB is slow; --timeout waits for all names", "");
         }
     }
 

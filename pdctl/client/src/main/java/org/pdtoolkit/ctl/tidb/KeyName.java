@@ -322,8 +322,7 @@ public record KeyName(SqlName table, String partition, String part) {
     }
 
     private static CtlException missing(TableInfo info, String what) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 info.label() + " has no " + what,
                 "'pdctl table t" + info.id() + "' lists its indexes and partitions");
     }

@@ -13,7 +13,6 @@ import org.pdtoolkit.api.TidbApi;
 import org.pdtoolkit.api.TidbApi.IndexColumn;
 import org.pdtoolkit.api.TidbApi.Name;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
 /** The tables that a debug bundle has saved. */
@@ -42,8 +41,7 @@ public final class SavedSchema implements Schema {
         try {
             return ApiJson.readList(TidbApi.Table.class, json);
         } catch (InvalidJsonException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "the bundle's table names are damaged: " + e.getMessage(),
                     "pass --tidb off",
                     e);

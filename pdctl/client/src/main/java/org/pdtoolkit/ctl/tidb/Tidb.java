@@ -165,8 +165,7 @@ public final class Tidb {
 
     private Function<Duration, Schema> find(Duration timeout) {
         if (isOff()) {
-            throw new CtlException(
-                    ExitCode.USAGE, "table names are turned off", "omit --tidb off, or " + BY_ID);
+            throw CtlException.usage("table names are turned off", "omit --tidb off, or " + BY_ID);
         }
         if (connection.isOffline()) {
             Schema saved =
@@ -201,8 +200,7 @@ public final class Tidb {
                                 deadline,
                                 "PD"));
         if (addresses.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND, "no running TiDB server is registered in PD", HINT);
+            throw CtlException.notFound("no running TiDB server is registered in PD", HINT);
         }
         Collections.shuffle(addresses);
         return addresses;
@@ -241,6 +239,6 @@ public final class Tidb {
     }
 
     private static CtlException noNames() {
-        return new CtlException(ExitCode.FAILED, "the bundle has no table names", BY_ID);
+        return CtlException.failed("the bundle has no table names", BY_ID);
     }
 }

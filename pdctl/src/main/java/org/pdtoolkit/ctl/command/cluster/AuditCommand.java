@@ -111,10 +111,8 @@ public final class AuditCommand {
                 Json.parse(fetchEvenIfStale(call, number == 0 ? "1" : "1&before=" + (number + 1)));
         List<Entry> found = AuditEvents.entries(tree);
         if (found.isEmpty() || (number != 0 && found.getFirst().number() != number)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
-                    "audit record not found",
-                    "'pdctl audit' lists the retained records");
+            throw CtlException.notFound(
+                    "audit record not found", "'pdctl audit' lists the retained records");
         }
         call.show(
                 new TabularResponse(
@@ -126,8 +124,7 @@ public final class AuditCommand {
         List<Entry> all = AuditEvents.entries(Json.parse(fetch(call, "" + Integer.MAX_VALUE)));
         List<Entry> broken = all.stream().filter(record -> !record.intact()).toList();
         if (!broken.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     broken.size()
                             + " of "
                             + all.size()

@@ -233,8 +233,7 @@ final class MaintenanceActions {
                         .probe();
         if (clock.errorMillis() < 0
                 || Math.abs(clock.offsetMillis()) > clock.errorMillis() + 1_000) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "cannot advance the timestamps: the leader's clock and this machine's disagree",
                     "correct the clocks first; 'pdctl doctor' shows the offsets");
         }

@@ -18,7 +18,6 @@ import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.command.config.SettingValues.Setting;
 import org.pdtoolkit.ctl.model.LeaderRejection;
@@ -244,8 +243,7 @@ final class ConfigChange {
         String name = words.get(0) + "." + key;
         Setting setting = SettingValues.find(settings, name).orElse(null);
         if (setting == null && !settings.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "unknown setting " + name,
                     "'pdctl config show replication-mode' lists the settings");
         }

@@ -14,7 +14,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.render.Success;
@@ -139,8 +138,7 @@ final class DefaultSettings {
                 .map(SettingValues.Setting::path)
                 .orElseThrow(() ->
                         ConfigChange.withSuggestion(
-                                new CtlException(
-                                        ExitCode.FAILED,
+                                CtlException.failed(
                                         "unknown setting '" + key + "', or one without a default",
                                         ""),
                                 known,

@@ -10,7 +10,6 @@ import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -56,8 +55,7 @@ final class LiveSchedulers {
         List<String> names = client.get("get the schedulers", SchedulingApi.SCHEDULERS);
         if (names.isEmpty()
                 && config.schedule().schedulersV2().stream().anyMatch(entry -> !entry.disable())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "cannot read the schedulers: the leader has not started them yet",
                     "a new leader waits up to 5 minutes for the stores' heartbeats; try again");
         }

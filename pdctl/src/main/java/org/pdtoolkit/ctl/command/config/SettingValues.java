@@ -70,8 +70,7 @@ final class SettingValues {
         List<String> choices = choices(key);
         if (!choices.isEmpty() && !word.isEmpty() && !choices.contains(word)) {
             String meant = ClosestMatch.to(word, choices);
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "invalid value '"
                             + text
                             + "' for "

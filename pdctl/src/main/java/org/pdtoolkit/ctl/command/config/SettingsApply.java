@@ -105,8 +105,7 @@ final class SettingsApply {
         Confirmation.require(call, changes + " will be applied", "apply");
         plan = SettingsCommands.compare(call, source);
         if (!effects(plan.steps()).equals(pending)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the cluster changed while pdctl waited for the answer; nothing was applied",
                     "run the command again to see the new changes");
         }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.preview.Effect;
@@ -148,7 +147,7 @@ final class SettingsPlan {
 
     private CtlException refusal(Located at, String message, String hint) {
         String placed = file.source().error(at, message, hint).getMessage();
-        return new CtlException(ExitCode.REFUSED, placed, hint);
+        return CtlException.refused(placed, hint);
     }
 
     void note(String text) {

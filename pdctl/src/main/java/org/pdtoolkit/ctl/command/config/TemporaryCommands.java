@@ -181,8 +181,7 @@ final class TemporaryCommands {
         }
         for (String name : call.arguments()) {
             if (!names.contains(name) && !values.containsKey(name)) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         "there is no temporary setting or pause '"
                                 + name
                                 + "'; nothing was changed",

@@ -24,7 +24,6 @@ import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Success;
@@ -98,8 +97,7 @@ public final class DebugCommand {
             call.show(summary(target, bytes, !call.flag(NO_REDACT), missing));
         } catch (IOException | UncheckedIOException e) {
             Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot " + SAVE + " to " + target + ": " + cause.getMessage(),
                     "check the free space and the permissions of " + target.getParent(),
                     e);

@@ -7,7 +7,6 @@ import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.command.kv.KvQuery.Content;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.Console;
@@ -146,8 +145,7 @@ public final class KvCommand {
         String key = "'" + KvView.keyText(key(call, call.argument(0))) + "'";
         String message =
                 query.prefix() ? "no key starts with " + key : "key " + key + " does not exist";
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 message
                         + (call.option(FROM) == null ? "" : " from " + call.option(FROM))
                         + (query.revision() == 0 ? "" : " at revision " + query.revision()),

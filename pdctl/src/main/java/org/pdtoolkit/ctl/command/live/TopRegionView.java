@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.cli.ExplanationView;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -60,8 +59,7 @@ final class TopRegionView implements TopView {
     private static TopRegions.Row region(PdClient client, String id) {
         Region found = RegionScan.byId(client, id);
         if (found == null) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND, "PD does not know the region; it may have been merged", "");
+            throw CtlException.notFound("PD does not know the region; it may have been merged", "");
         }
         return TopRegions.Row.of(found);
     }

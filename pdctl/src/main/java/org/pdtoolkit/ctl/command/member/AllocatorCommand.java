@@ -71,8 +71,7 @@ final class AllocatorCommand {
         PdClient client = call.client();
         Members before = client.members();
         if (!before.tsoAllocatorLeaders().containsKey(datacentre)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "datacentre '" + datacentre + "' has no local TSO allocator",
                     "'pdctl tso allocators' lists the allocators");
         }

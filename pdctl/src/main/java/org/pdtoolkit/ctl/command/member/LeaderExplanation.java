@@ -20,7 +20,6 @@ import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -167,8 +166,7 @@ public record LeaderExplanation(
                         .filter(election -> Long.toString(election.term()).equals(term))
                         .findFirst();
         if (found.isEmpty() && wanted != null) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "there is no record of an election in term " + wanted,
                     "'pdctl member history' lists the recorded elections");
         }

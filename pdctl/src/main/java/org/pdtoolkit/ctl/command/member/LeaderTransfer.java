@@ -248,8 +248,7 @@ final class LeaderTransfer {
 
     static CtlException unknownMember(String name, Members members, String hint) {
         List<String> names = members.names().stream().sorted().toList();
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 "there is no member named '"
                         + name
                         + "'; the members are "

@@ -126,8 +126,7 @@ final class MemberAddition {
                     .anyMatch(peer -> peer.memberId().equals(member.id()))) {
                 return false;
             }
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "there is already a member named " + name + ", with these peer URLs",
                     "nothing needs to be added; in a script, pass "
                             + IF_NOT_EXISTS
@@ -165,8 +164,7 @@ final class MemberAddition {
     private static void checkJoiner(
             Invocation call, RaftApi.PeerLink joiner, String name, List<String> urls) {
         if (joiner.name().equals(name) || !Collections.disjoint(joiner.peerUrls(), urls)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the learner at "
                             + String.join(",", joiner.peerUrls())
                             + " has this name or peer URL, and has not completed its join",
@@ -219,8 +217,7 @@ final class MemberAddition {
     /** Rejects an addition after which the new member could not join. */
     private static void requireNoConflict(Listed member, String name, List<String> urls) {
         if (!member.started()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the "
                             + (member.learner() ? "learner" : "voter")
                             + " at "
@@ -229,16 +226,14 @@ final class MemberAddition {
                     "start it first, or remove it: pdctl member delete id " + member.id());
         }
         if (member.name().equals(name)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "there is already a member named " + name,
                     "choose another name; if " + name + " has moved, run 'pdctl member update'");
         }
         for (String url : urls) {
             boolean peer = member.peerUrls().contains(url);
             if (peer || member.clientUrls().contains(url)) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         url + " is the " + (peer ? "peer" : "client") + " URL of " + member.name(),
                         "pass the new member's own peer URL; 'pdctl member list' shows"
                                 + " the members");

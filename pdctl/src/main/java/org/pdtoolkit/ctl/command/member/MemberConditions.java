@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -41,8 +40,7 @@ record MemberConditions(Membership membership, ClusterHealth health) {
     void checkTransfer(MemberApi.Member target) {
         boolean learner = isLearner(target.id());
         if (learner || isUnhealthy(target.id())) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the transfer would fail: "
                             + target.name()
                             + (learner ? " is a learner" : " is not healthy"),

@@ -7,7 +7,6 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberStopCheck;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.MemberStates;
 
 /** {@code member ok-to-stop}: checks that PD keeps its quorum if some members stop. */
@@ -57,7 +56,7 @@ final class MemberOkToStop {
         call.show(check);
         check.noteUnknownLinks(call);
         if (!check.safe()) {
-            throw new CtlException(ExitCode.REFUSED, check.message(), check.hint());
+            throw CtlException.refused(check.message(), check.hint());
         }
         if (states.raftLeader().filter(check::stops).isPresent()) {
             call.note(

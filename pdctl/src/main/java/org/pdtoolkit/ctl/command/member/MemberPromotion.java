@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
@@ -56,8 +55,7 @@ final class MemberPromotion {
                             return over;
                         });
         if (!obstacle.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "cannot promote " + name + ": " + obstacle,
                     "check that the learner is running and read its log, or raise --wait");
         }

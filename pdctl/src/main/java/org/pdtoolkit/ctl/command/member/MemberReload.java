@@ -133,8 +133,7 @@ final class MemberReload {
                                 .map(one -> Member.of(one.name(), one.id(), one.clientUrls()))
                                 .toList());
         if (members.names().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "the server lists no member that has started",
                     "wait until the cluster has formed, or pass another member with -u");
         }
@@ -170,7 +169,7 @@ final class MemberReload {
         String name = member.name();
         if (endpoints.isEmpty()) {
             String message = name + " has not published a client URL";
-            return failed(name, new CtlException(ExitCode.CANNOT_CONNECT, message, "start it"));
+            return failed(name, CtlException.cannotConnect(message, "start it"));
         }
         // An older follower would forward the request to the leader unless it is marked as local.
         Request request =
@@ -191,8 +190,7 @@ final class MemberReload {
         if (cause.is(Reason.MISSING_ROUTE)) {
             String message = name + " cannot reload: it is a pd-server";
             String hint = "restart the member";
-            return new Outcome(
-                    name, "unsupported", null, new CtlException(ExitCode.FAILED, message, hint));
+            return new Outcome(name, "unsupported", null, CtlException.failed(message, hint));
         }
         return switch (cause.exit()) {
             case REFUSED ->

@@ -213,8 +213,7 @@ final class MemberRemoval {
     }
 
     private static CtlException unknownId(String typed) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 "there is no member with the id " + typed,
                 "'pdctl member' lists the members; write a hex id that has no letters"
                         + " with the prefix 0x");

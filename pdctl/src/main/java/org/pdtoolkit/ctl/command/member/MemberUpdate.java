@@ -113,8 +113,7 @@ final class MemberUpdate {
         Listed member =
                 listed.find(m -> m.name().equals(name))
                         .orElseThrow(() ->
-                                new CtlException(
-                                        ExitCode.NOT_FOUND,
+                                CtlException.notFound(
                                         "there is no member named " + name,
                                         "'pdctl member list' lists the members"));
         wanted.put(member.id(), urls);
@@ -148,8 +147,7 @@ final class MemberUpdate {
 
     private void planAll() {
         if (running.all().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "no member reports its configured peer URLs, which needs pd-node",
                     "update one member at a time: " + EXAMPLE);
         }
@@ -176,8 +174,7 @@ final class MemberUpdate {
             wanted.forEach((id, urls) -> {
                 if (!id.equals(member.id()) && !Collections.disjoint(urls, own)
                         || !Collections.disjoint(urls, member.clientUrls())) {
-                    throw new CtlException(
-                            ExitCode.REFUSED,
+                    throw CtlException.refused(
                             String.join(",", urls) + " is in use by " + member.label(),
                             "each member needs its own peer URLs");
                 }
@@ -194,8 +191,7 @@ final class MemberUpdate {
         if (!running.all().isEmpty()
                 && !running.all().get(0).view().hasLeader()
                 && 2 * missing.size() >= listed.voters().size()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "there is no leader, and no quorum without " + String.join(", ", missing),
                     "start these members and pass their client URLs with -u; if they are lost, run"
                             + " 'pdctl recover'");

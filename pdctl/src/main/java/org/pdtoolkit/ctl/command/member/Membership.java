@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.api.RaftApi.Peers;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
@@ -91,8 +90,7 @@ record Membership(List<Listed> members) {
             return;
         }
         if (rest.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "PD would refuse the removal: this is the only voting member",
                     "add another member first with 'pdctl member add'");
         }
@@ -107,8 +105,7 @@ record Membership(List<Listed> members) {
                         .filter(voter -> !voter.equals(moving) && !unhealthy.contains(voter.id()))
                         .count();
         if (!moving.learner() && voters.size() > 1 && 2 * others <= voters.size()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     ("the update would cost the quorum: %s does not run at the new URLs, and only"
                                     + " %d of %d voters would be healthy")
                             .formatted(moving.label(), others, voters.size()),
@@ -127,8 +124,7 @@ record Membership(List<Listed> members) {
         int healthy = voters.size() - down.size();
         int quorum = size / 2 + 1;
         if (healthy < quorum) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "PD would refuse the "
                             + change
                             + ": a quorum of "

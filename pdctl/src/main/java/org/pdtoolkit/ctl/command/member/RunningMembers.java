@@ -12,7 +12,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
@@ -66,8 +65,7 @@ final class RunningMembers {
         for (Running given : responding(attempts)) {
             Optional<Running> foreign = found.otherCluster(given);
             if (foreign.isPresent()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "%s and %s belong to different clusters; nothing was changed"
                                 .formatted(foreign.get().endpoint(), given.endpoint()),
                         "pass only the addresses of one cluster; 'pdctl recover' lists each one");
@@ -149,8 +147,7 @@ final class RunningMembers {
     }
 
     private static CtlException copied(Running running, String other) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "member %s runs twice, %s and at %s; nothing was changed"
                         .formatted(running.self().label(), other, running.endpoint()),
                 "one process has an outdated copy of the data directory; stop it and delete that"

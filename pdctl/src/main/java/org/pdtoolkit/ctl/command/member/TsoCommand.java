@@ -15,7 +15,6 @@ import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.LeaderRpc;
@@ -127,8 +126,7 @@ public final class TsoCommand {
                 LeaderRpc.call(call.client(), what, "Tso", new ProtoMessage().with(2, 1))
                         .message(3);
         if (timestamp.number(1) <= 0) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot " + what + ": the response has no timestamp",
                     "check the leader with 'pdctl doctor'");
         }

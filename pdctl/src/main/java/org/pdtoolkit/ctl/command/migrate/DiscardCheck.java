@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.Inspection;
 
@@ -37,13 +36,11 @@ final class DiscardCheck {
         call.show(report);
         long unused = report.count(CheckReport.Verdict.OK);
         if (report.count(CheckReport.Verdict.FAILED) > 0) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the new members have had a leader, so they may have served",
                     "complete the move; then 'back' or 'move' returns with the current data");
         } else if (unused <= names.size() / 2) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the data of only "
                             + unused
                             + " of "

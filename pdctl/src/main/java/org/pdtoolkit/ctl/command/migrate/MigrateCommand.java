@@ -241,8 +241,7 @@ public final class MigrateCommand {
         call.show(report);
         long failed = report.count(CheckReport.Verdict.FAILED);
         if (failed > 0) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the move is blocked: " + failed + " of " + report.size() + " checks failed",
                     "follow the next steps, then run 'pdctl migrate check' again");
         }

@@ -20,7 +20,6 @@ import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.Success;
@@ -75,17 +74,14 @@ final class MigrationScript {
     private String description() {
         String archive = tiup ? file(call.option(PACKAGE)) : "";
         if (cluster.isPdNode()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "pd-node already serves this cluster, so pd-server's directories are unknown",
                     "to go back, use the script that moved the cluster: bash migrate.sh back");
         }
         for (String version : cluster.versions()) {
             if (PdRelease.forMove(version).isEmpty()) {
-                throw new CtlException(
-                        ExitCode.REFUSED,
-                        ReleaseChecks.unsupported(version),
-                        ReleaseChecks.USE_SUPPORTED);
+                throw CtlException.refused(
+                        ReleaseChecks.unsupported(version), ReleaseChecks.USE_SUPPORTED);
             }
         }
         StringBuilder text = new StringBuilder();
@@ -207,8 +203,7 @@ final class MigrationScript {
     }
 
     private static CtlException unusable(MemberStates.Member member, String why) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "cannot plan the move of " + member.label() + ": " + why,
                 "fix or delete the member; 'pdctl migrate check' lists other obstacles");
     }

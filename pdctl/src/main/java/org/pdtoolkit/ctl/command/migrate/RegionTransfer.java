@@ -60,11 +60,8 @@ final class RegionTransfer {
             call.show(
                     new Summary(count + " regions saved to file " + name + "\n", new Saved(count)));
         } catch (IOException | InvalidPathException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot write " + name + ": " + reason(e),
-                    "specify a writable file",
-                    e);
+            throw CtlException.failed(
+                    "cannot write " + name + ": " + reason(e), "specify a writable file", e);
         }
     }
 

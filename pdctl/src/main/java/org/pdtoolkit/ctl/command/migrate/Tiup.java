@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Console;
 
@@ -91,8 +90,7 @@ final class Tiup {
     private static void requireSuccess(List<String> arguments, Result result) {
         if (result.exit() != 0) {
             String text = result.err().isBlank() ? result.out() : result.err();
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "'tiup "
                             + String.join(" ", arguments)
                             + "' failed: "
@@ -120,11 +118,8 @@ final class Tiup {
                 Files.delete(errors);
             }
         } catch (IOException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot run tiup: " + e.getMessage(),
-                    "check TiUP's installation",
-                    e);
+            throw CtlException.failed(
+                    "cannot run tiup: " + e.getMessage(), "check TiUP's installation", e);
         }
     }
 
@@ -136,8 +131,7 @@ final class Tiup {
                 .map(Path::toString)
                 .findFirst()
                 .orElseThrow(() ->
-                        new CtlException(
-                                ExitCode.REFUSED,
+                        CtlException.refused(
                                 "tiup is not on the PATH",
                                 "run this command on TiUP's control machine"));
     }

@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -168,8 +167,7 @@ final class TiupCluster {
 
     private List<String> read() {
         if (!Files.exists(meta)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "TiUP's cluster " + name + " was not found: " + meta + " does not exist",
                     "see 'tiup cluster list', and check TIUP_HOME");
         }
@@ -267,17 +265,13 @@ final class TiupCluster {
     }
 
     private CtlException unknownLayout() {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 meta + " does not have the layout that TiUP writes",
                 "write " + VERSIONS + ", component_sources and pd_servers with one key per line");
     }
 
     private static CtlException failed(String action, IOException e) {
-        return new CtlException(
-                ExitCode.FAILED,
-                "cannot " + action + ": " + e,
-                "run this command as the user that runs TiUP",
-                e);
+        return CtlException.failed(
+                "cannot " + action + ": " + e, "run this command as the user that runs TiUP", e);
     }
 }

@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Success;
 
 /** {@code tiup}: makes TiUP install pd-toolkit as its component {@code pd} (ADR 0028). */
@@ -129,8 +128,7 @@ public final class TiupCommand {
     private static boolean needsPublishing(
             Invocation call, Tiup tiup, String mirror, TiupPackage archive) {
         if (mirror.matches("https?://tiup-mirrors\\.pingcap\\.com/?")) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "TiUP uses PingCAP's mirror, to which you cannot publish",
                     "create your own with 'tiup mirror clone DIR VERSION', and run"
                             + " 'tiup mirror set DIR'");
@@ -139,8 +137,7 @@ public final class TiupCommand {
         if (published.equals(Optional.of(archive.sha256()))) {
             return false;
         } else if (published.isPresent() && !call.flag(REPLACE)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     mirror
                             + " has another build of pd "
                             + archive.version()
@@ -159,8 +156,7 @@ public final class TiupCommand {
         requireComponentPd(cluster);
         if (!cluster.isPatchedWith(archive)
                 && !cluster.toolkitPin().equals(Optional.of(archive.version()))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the cluster " + name + " is not patched with " + archive.file(),
                     "if it runs pd-node, run 'tiup cluster patch' with this package and --overwrite"
                             + " first. If it runs pd-server, see 'pdctl migrate'");
@@ -170,8 +166,7 @@ public final class TiupCommand {
     static void requireComponentPd(TiupCluster cluster) {
         Optional<String> source = cluster.otherSource();
         if (source.isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "TiUP installs the members from the component "
                             + source.get()
                             + ", not from pd",
@@ -204,8 +199,7 @@ public final class TiupCommand {
         }
         // TiUP exits with 0 after printing its usage.
         if (!tiup.isPublished(archive)) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     mirror + " does not list the package after 'tiup mirror publish'",
                     "check the mirror with 'tiup list pd'");
         }
@@ -263,8 +257,7 @@ public final class TiupCommand {
         requireComponentPd(cluster);
         TiupPackage archive = TiupPackage.read(file);
         if (!tiup.isPublished(archive)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "TiUP's mirror does not have this package as pd " + archive.version(),
                     "publish the package to your own mirror, before or after the move");
         }

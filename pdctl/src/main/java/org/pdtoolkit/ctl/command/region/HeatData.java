@@ -18,7 +18,6 @@ import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
@@ -186,8 +185,7 @@ record HeatData(
             HistoryApi.Heat heat = ApiJson.read(HistoryApi.Heat.class, json);
             return new HeatResponse(heat.resolved(), heat.coverage());
         } catch (JsonProcessingException | IllegalArgumentException | InvalidJsonException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "the load history is malformed: "
                             + e.getMessage().lines().findFirst().orElse(""),
                     "check that the address is a PD client URL, or that the bundle is unchanged",

@@ -9,7 +9,6 @@ import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.keys.Memcomparable;
@@ -83,8 +82,7 @@ record HeatKeys(KeySpan span, String format, TableRanges table) {
 
     private static void requireRank(String flag, String text) {
         if (text != null && (flag.equals(PREFIX) || !RANK.matcher(text).matches())) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot select "
                             + flag
                             + " '"

@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -120,16 +119,14 @@ final class HotMapCommand {
 
     private static void save(Invocation call, HeatMap map, String file) {
         if (map.matrix().rows().isEmpty()) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     file + " was not written, because there are no samples of this period",
                     "choose a longer period with --since");
         }
         try {
             Files.writeString(Path.of(file), HeatMapSvg.draw(map));
         } catch (IOException | InvalidPathException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot write " + file + ": " + UserFiles.reason(e),
                     "specify a writable file with --svg",
                     e);

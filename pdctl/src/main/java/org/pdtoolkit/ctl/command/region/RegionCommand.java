@@ -21,7 +21,6 @@ import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.keys.Keys;
@@ -162,10 +161,8 @@ public final class RegionCommand {
     }
 
     static CtlException unknownStore(String id) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
-                "store " + id + " does not exist",
-                "'pdctl store' lists the stores");
+        return CtlException.notFound(
+                "store " + id + " does not exist", "'pdctl store' lists the stores");
     }
 
     private static void holes(Invocation call) {
@@ -257,7 +254,7 @@ public final class RegionCommand {
     private static void showOne(Invocation call, Route<?> route, String missing) {
         String body = get(call, route).body();
         if (body.matches("(?s)\\s*(null|\\{\\s*\"id\":\\s*0\\b).*")) {
-            throw new CtlException(ExitCode.NOT_FOUND, missing, "'pdctl region' lists the regions");
+            throw CtlException.notFound(missing, "'pdctl region' lists the regions");
         }
         RegionView view = RegionView.of(call, null);
         view.show(call, body);

@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.text.TimeParser;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -116,8 +115,7 @@ final class RegionHistoryCommand {
                 && history.keys() == null) {
             printer.print(List.of(), result.gaps());
             boolean complete = result.gaps().stream().allMatch(Gap::beforeHistory);
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "region "
                             + id
                             + " does not exist, and has no recorded events from "

@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -108,8 +107,7 @@ final class RegionListing {
                 new RegionSorter(listing.order, listing.limit, RegionSorter.MEMORY_BYTES)) {
             listing.show(sorter);
         } catch (IOException | UncheckedIOException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot keep the regions in a temporary file: " + e.getMessage(),
                     "set TMPDIR to a directory with more space, or add a filter or --limit",
                     e);

@@ -20,7 +20,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Response;
@@ -254,8 +253,7 @@ public final class SchedulerCommand {
         } catch (CtlException e) {
             // The scheduler's routes end with the scheduler, which ends with its last store.
             if (e.is(Reason.MISSING_ROUTE)) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         name + " is not set on store " + store + ", or on any other store",
                         "'pdctl scheduler show' lists the running schedulers");
             }
@@ -429,7 +427,7 @@ public final class SchedulerCommand {
         } else if (!meant.isEmpty()) {
             hint = "did you mean '" + meant + "'?";
         }
-        throw new CtlException(ExitCode.NOT_FOUND, "there is no scheduler " + name, hint);
+        throw CtlException.notFound("there is no scheduler " + name, hint);
     }
 
     /**

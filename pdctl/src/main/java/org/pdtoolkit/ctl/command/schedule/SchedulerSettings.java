@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.schedule;
 
 import java.util.Map;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
@@ -20,8 +19,7 @@ record SchedulerSettings(PdClient client, String name, String raw) implements Vi
     }
 
     private CtlException unreported() {
-        return new CtlException(
-                ExitCode.FAILED,
+        return CtlException.failed(
                 "this server reports no settings for " + name,
                 "the scheduler has none, or showing them needs pd-node or a newer server");
     }

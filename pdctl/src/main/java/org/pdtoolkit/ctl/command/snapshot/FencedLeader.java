@@ -5,7 +5,6 @@ import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
@@ -85,8 +84,7 @@ final class FencedLeader {
     }
 
     private CtlException refused(String why) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "cannot "
                         + SnapshotCommand.SAVE
                         + ": "

@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.text.Sizes;
@@ -168,15 +167,13 @@ final class SnapshotDownload {
     }
 
     private CtlException corrupt(String problem) {
-        return new CtlException(
-                ExitCode.FAILED,
+        return CtlException.failed(
                 "the received snapshot is corrupt: " + problem + "; " + target + " was not changed",
                 "run the command again, or choose another member with -u");
     }
 
     private CtlException writeFailed(IOException cause) {
-        return new CtlException(
-                ExitCode.FAILED,
+        return CtlException.failed(
                 "cannot write "
                         + target
                         + ": "

@@ -92,8 +92,7 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
         List<OnlyCopy> copies = groups.stream().flatMap(g -> g.onlyCopies().stream()).toList();
         if (groups.size() > 1 && !copies.isEmpty()) {
             OnlyCopy copy = copies.get(0);
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "cannot %s: the given members belong to %d histories, and the damaged member"
                                     .formatted(SnapshotCommand.SAVE, groups.size())
                             + " %s may hold the only copy of one".formatted(copy.name()),

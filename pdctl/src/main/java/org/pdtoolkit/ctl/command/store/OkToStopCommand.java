@@ -100,8 +100,7 @@ final class OkToStopCommand {
         for (Cause cause : Cause.values()) {
             hint = first.is(cause) ? hint(cause, first, verdict.stores().size()) : hint;
         }
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 (verdict.undecided()
                                 ? "not known yet whether it is ok to stop "
                                 : "not ok to stop ")

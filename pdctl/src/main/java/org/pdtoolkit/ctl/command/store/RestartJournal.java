@@ -16,7 +16,6 @@ import org.pdtoolkit.api.Named;
 import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.StateDirectory;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
@@ -55,8 +54,7 @@ final class RestartJournal implements AutoCloseable {
                             StandardOpenOption.WRITE);
             if (!tryLock(lock)) {
                 lock.close();
-                throw new CtlException(
-                        ExitCode.REFUSED,
+                throw CtlException.refused(
                         "another 'pdctl store restart' of this cluster is running",
                         "wait for it, or stop it with Ctrl-C");
             }
@@ -75,8 +73,7 @@ final class RestartJournal implements AutoCloseable {
     }
 
     private static CtlException cannotSave(IOException cause) {
-        return new CtlException(
-                ExitCode.FAILED,
+        return CtlException.failed(
                 "cannot save the progress of the restart: " + cause,
                 "set XDG_STATE_HOME to a writable directory",
                 cause);
@@ -90,8 +87,7 @@ final class RestartJournal implements AutoCloseable {
     /** Reads the stores that the earlier restart has left. */
     void load() {
         if (!exists()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "there is no unfinished restart of this cluster in " + file.getParent(),
                     "resume as the same user on the same host, or name the stores"
                             + " without --resume");
@@ -101,8 +97,7 @@ final class RestartJournal implements AutoCloseable {
                     .stores
                     .forEach(item -> stores.put(item.storeId, item.start));
         } catch (IOException | CtlException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot read the unfinished restart from " + file,
                     "name the remaining stores without --resume",
                     e);

@@ -20,7 +20,6 @@ import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.RefusedStore;
@@ -214,15 +213,12 @@ public final class StoreCommand {
                 return store.idText();
             }
         }
-        throw new CtlException(
-                ExitCode.NOT_FOUND,
-                "no store has the address " + address,
-                "'pdctl store' shows the addresses");
+        throw CtlException.notFound(
+                "no store has the address " + address, "'pdctl store' shows the addresses");
     }
 
     private static CtlException notOffline(String store, String now) {
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 "store "
                         + store
                         + " is "

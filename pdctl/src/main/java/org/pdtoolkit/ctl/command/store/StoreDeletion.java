@@ -75,8 +75,7 @@ final class StoreDeletion {
         }
         long wanted = call.client().get("get the settings", ConfigApi.REPLICATION).maxReplicas();
         if (tikv && !destroyed && left < wanted) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot delete "
                             + Words.allStores(ids)
                             + ": the number of Up stores would be "

@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.StoreStatus;
 
@@ -187,9 +186,7 @@ final class StoreLimits {
                 return;
             }
         }
-        throw new CtlException(
-                ExitCode.NOT_FOUND,
-                "no store has any of the labels " + labels,
-                "'pdctl label' lists the labels");
+        throw CtlException.notFound(
+                "no store has any of the labels " + labels, "'pdctl label' lists the labels");
     }
 }

@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 
@@ -52,11 +51,8 @@ final class StoreProcess implements AutoCloseable {
                 Files.delete(log);
             }
         } catch (IOException | IllegalArgumentException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot run the command for " + name + ": " + e.getMessage(),
-                    "",
-                    e);
+            throw CtlException.failed(
+                    "cannot run the command for " + name + ": " + e.getMessage(), "", e);
         }
     }
 

@@ -150,8 +150,7 @@ final class StoreRestartCommand {
         if (key != null
                 && !call.flag(RESUME)
                 && stores.stream().noneMatch(store -> store.labels().containsKey(key))) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "none of the stores has the label " + key,
                     "'pdctl label' lists the labels; without "
                             + BY

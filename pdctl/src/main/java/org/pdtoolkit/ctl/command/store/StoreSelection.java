@@ -9,7 +9,6 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -116,8 +115,7 @@ final class StoreSelection {
         SortedSet<String> values = new TreeSet<>();
         stores.forEach(store -> values.add(store.selectorLabel(key)));
         values.remove("");
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 "no store has the label " + selector,
                 values.isEmpty()
                         ? "'pdctl label' lists the labels"

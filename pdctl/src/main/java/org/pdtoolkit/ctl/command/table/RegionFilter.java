@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -62,8 +61,7 @@ record RegionFilter(Set<Long> storeIds, boolean misplaced) {
                     storeIds,
                     collect.andThen(region -> unknown.removeIf(id -> region.peerOn(id) != null)));
             if (!unknown.isEmpty()) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         "store "
                                 + Long.toUnsignedString(unknown.iterator().next())
                                 + " does not exist",
