@@ -26,7 +26,12 @@ public final class ApiCommands {
      * @param what describes the request in error messages, such as "get the members"
      */
     public static CommandNode node(String name, String summary, String what, Route<?> route) {
-        return CommandNode.command(name, summary, call -> show(call, what, route));
+        return CommandNode.command(name, summary, showing(what, route));
+    }
+
+    /** Returns the action that prints the response of a route. */
+    public static Action showing(String what, Route<?> route) {
+        return call -> show(call, what, route);
     }
 
     public static void show(Invocation call, String what, Route<?> route) {

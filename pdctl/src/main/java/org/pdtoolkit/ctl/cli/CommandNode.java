@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.render.Success;
 
 /**
  * The definition of one command: its help, flags, arguments and subcommands, its use of debug
@@ -152,6 +153,11 @@ public final class CommandNode {
         return this;
     }
 
+    /** Adds the flag that skips the prompt of {@link Confirmation}. */
+    public CommandNode confirmable() {
+        return flag("-y", GlobalOptions.YES, "skip the confirmation prompt");
+    }
+
     /** Allows arguments to start with a dash, for negative numbers. */
     public CommandNode dashedArguments() {
         dashedArguments = true;
@@ -210,9 +216,26 @@ public final class CommandNode {
         return schema(void.class);
     }
 
+    /** Declares a write, which cannot run on a bundle and prints {@link Success}. */
+    public CommandNode writes() {
+        return needsCluster().schema(Success.class);
+    }
+
     public CommandNode with(CommandNode child) {
         children.put(child.name, child);
         return this;
+    }
+
+    /** Adds a subcommand and returns the subcommand. */
+    public CommandNode subcommand(String name, String summary, Action action) {
+        CommandNode child = command(name, summary, action);
+        with(child);
+        return child;
+    }
+
+    /** Adds a group of subcommands and returns that group. */
+    public CommandNode subgroup(String name, String summary) {
+        return subcommand(name, summary, null);
     }
 
     public String name() {

@@ -21,10 +21,6 @@ import org.pdtoolkit.ctl.render.SafeText;
 public final class Confirmation {
     private Confirmation() {}
 
-    public static CommandNode flag(CommandNode node) {
-        return node.flag("-y", GlobalOptions.YES, "skip the confirmation prompt");
-    }
-
     public static boolean isRequired(Invocation call) {
         return !call.flag(GlobalOptions.YES)
                 && !call.flag(GlobalOptions.DRY_RUN)

@@ -30,38 +30,40 @@ public final class AuditCommand {
     private AuditCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "audit", "Lists the audit records, newest first.", AuditCommand::list)
+        CommandNode audit =
+                CommandNode.command(
+                                "audit",
+                                "Lists the audit records, newest first.",
+                                AuditCommand::list)
+                        .readsBundle()
+                        .schema(Entry[].class)
+                        .option(
+                                "--limit",
+                                "N",
+                                "number of records, default 20",
+                                List.of("20", "100", "2000"))
+                        .about(
+                                "pd-node records the last 2,000 HTTP writes, administrative gRPC calls"
+                                        + " and denied requests. pd-node/docs/HTTP-API.md describes the"
+                                        + " fields"
+                                        + " and limits.")
+                        .example(EXAMPLE);
+        audit.subcommand(
+                        "show",
+                        "Shows one record, with the old and new values.",
+                        AuditCommand::show)
                 .readsBundle()
-                .schema(Entry[].class)
-                .option(
-                        "--limit",
-                        "N",
-                        "number of records, default 20",
-                        List.of("20", "100", "2000"))
-                .about(
-                        "pd-node records the last 2,000 HTTP writes, administrative gRPC calls"
-                                + " and denied requests. pd-node/docs/HTTP-API.md describes the"
-                                + " fields"
-                                + " and limits.")
-                .example(EXAMPLE)
-                .with(
-                        CommandNode.command(
-                                        "show",
-                                        "Shows one record, with the old and new values.",
-                                        AuditCommand::show)
-                                .readsBundle()
-                                .schema(Entry.class)
-                                .optional("NUMBER", "the record number; default: the newest", null)
-                                .example(SHOW))
-                .with(
-                        CommandNode.command(
-                                        "verify",
-                                        "Checks that no record was edited or deleted.",
-                                        AuditCommand::verify)
-                                .readsBundle()
-                                .schema(Success.class)
-                                .example("pdctl audit verify"));
+                .schema(Entry.class)
+                .optional("NUMBER", "the record number; default: the newest", null)
+                .example(SHOW);
+        audit.subcommand(
+                        "verify",
+                        "Checks that no record was edited or deleted.",
+                        AuditCommand::verify)
+                .readsBundle()
+                .schema(Success.class)
+                .example("pdctl audit verify");
+        return audit;
     }
 
     private static String fetch(Invocation call, String query) {

@@ -12,23 +12,20 @@ public final class ClusterCommand {
     private ClusterCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "cluster",
-                        "Shows the cluster's id and replica count.",
-                        call -> show(call, "get the cluster", ClusterApi.CLUSTER))
+        CommandNode command =
+                CommandNode.command(
+                                "cluster",
+                                "Shows the cluster's id and replica count.",
+                                call -> show(call, "get the cluster", ClusterApi.CLUSTER))
+                        .collected()
+                        .example("pdctl cluster");
+        command.subcommand(
+                        "status",
+                        "Shows whether the cluster is bootstrapped and ready.",
+                        call -> show(call, "get the cluster status", ClusterApi.STATUS))
                 .collected()
-                .example("pdctl cluster")
-                .with(
-                        CommandNode.command(
-                                        "status",
-                                        "Shows whether the cluster is bootstrapped and ready.",
-                                        call ->
-                                                show(
-                                                        call,
-                                                        "get the cluster status",
-                                                        ClusterApi.STATUS))
-                                .collected()
-                                .example("pdctl cluster status"));
+                .example("pdctl cluster status");
+        return command;
     }
 
     private static void show(Invocation call, String what, Route<?> route) {

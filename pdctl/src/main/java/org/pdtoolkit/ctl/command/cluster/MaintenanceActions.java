@@ -20,7 +20,6 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.SchedulingPause;
-import org.pdtoolkit.ctl.render.Success;
 
 /** The subcommands of {@code maintenance} that resolve findings of {@code doctor}. */
 final class MaintenanceActions {
@@ -38,68 +37,54 @@ final class MaintenanceActions {
     private MaintenanceActions() {}
 
     static CommandNode addTo(CommandNode group) {
-        return group.with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                        "compact",
-                                                        "Discards the key history and"
-                                                                + " frees its space.",
-                                                        MaintenanceActions::compact)
-                                                .needsCluster()
-                                                .schema(Success.class))
-                                .about(
-                                        "Compacts the key-value store to its current"
-                                                + " revision, then defragments one member at a"
-                                                + " time. Current values are kept. A watcher that"
-                                                + " lags behind must start again.")
-                                .example("pdctl maintenance compact"))
-                .with(
-                        CommandNode.command(
-                                        "disarm",
-                                        "Clears an alarm on all members.",
-                                        MaintenanceActions::disarm)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
-                                .about(
-                                        "Remove the cause first, as 'pdctl doctor' says;"
-                                                + " otherwise the alarm is raised again.")
-                                .example("pdctl maintenance disarm NOSPACE"))
-                .with(
-                        CommandNode.command(
-                                        "clear-marker",
-                                        "Clears a marker that a restore left.",
-                                        MaintenanceActions::clearMarker)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", String.join(" or ", MARKERS), MARKERS)
-                                .example("pdctl maintenance clear-marker snapshot-recovering"))
-                .with(
-                        CommandNode.command(
-                                        "resume-checker",
-                                        "Resumes a paused checker.",
-                                        MaintenanceActions::resumeChecker)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "the checker, such as rule or merge", CHECKERS)
-                                .example("pdctl maintenance resume-checker rule"))
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                        "advance-tso",
-                                                        "Advances timestamps to the"
-                                                                + " leader's clock.",
-                                                        MaintenanceActions::advanceTso)
-                                                .needsCluster()
-                                                .schema(Success.class))
-                                .about(
-                                        "After the clock has jumped ahead, timestamps"
-                                                + " hardly follow it, because the jump may be a"
-                                                + " fault. Run this command once you know that the"
-                                                + " clock is right. It cannot be undone, and is"
-                                                + " refused if this machine's clock disagrees with"
-                                                + " the leader's.")
-                                .example("pdctl maintenance advance-tso"));
+        group.subcommand(
+                        "compact",
+                        "Discards the key history and" + " frees its space.",
+                        MaintenanceActions::compact)
+                .writes()
+                .confirmable()
+                .about(
+                        "Compacts the key-value store to its current"
+                                + " revision, then defragments one member at a"
+                                + " time. Current values are kept. A watcher that"
+                                + " lags behind must start again.")
+                .example("pdctl maintenance compact");
+        group.subcommand("disarm", "Clears an alarm on all members.", MaintenanceActions::disarm)
+                .writes()
+                .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
+                .about(
+                        "Remove the cause first, as 'pdctl doctor' says;"
+                                + " otherwise the alarm is raised again.")
+                .example("pdctl maintenance disarm NOSPACE");
+        group.subcommand(
+                        "clear-marker",
+                        "Clears a marker that a restore left.",
+                        MaintenanceActions::clearMarker)
+                .writes()
+                .argument("NAME", String.join(" or ", MARKERS), MARKERS)
+                .example("pdctl maintenance clear-marker snapshot-recovering");
+        group.subcommand(
+                        "resume-checker",
+                        "Resumes a paused checker.",
+                        MaintenanceActions::resumeChecker)
+                .writes()
+                .argument("NAME", "the checker, such as rule or merge", CHECKERS)
+                .example("pdctl maintenance resume-checker rule");
+        group.subcommand(
+                        "advance-tso",
+                        "Advances timestamps to the" + " leader's clock.",
+                        MaintenanceActions::advanceTso)
+                .writes()
+                .confirmable()
+                .about(
+                        "After the clock has jumped ahead, timestamps"
+                                + " hardly follow it, because the jump may be a"
+                                + " fault. Run this command once you know that the"
+                                + " clock is right. It cannot be undone, and is"
+                                + " refused if this machine's clock disagrees with"
+                                + " the leader's.")
+                .example("pdctl maintenance advance-tso");
+        return group;
     }
 
     private static String oneOf(Invocation call, String what, List<String> values) {

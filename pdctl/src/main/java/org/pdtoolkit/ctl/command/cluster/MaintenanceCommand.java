@@ -21,33 +21,16 @@ public final class MaintenanceCommand {
                 CommandNode.group(
                                 "maintenance",
                                 "Manages the maintenance lock, alarms and compaction.")
-                        .about("To stop a store, see 'pdctl store maintenance' instead.")
-                        .with(
-                                task(CommandNode.command(
-                                                "set",
-                                                "Starts a maintenance task.",
-                                                MaintenanceCommand::set))
-                                        .option("--desc", "TEXT", "a description of the task")
-                                        .example(
-                                                "pdctl maintenance set upgrade t1"
-                                                        + " --desc 'to 8.5.2'"))
-                        .with(
-                                CommandNode.command(
-                                                "show",
-                                                "Shows the current maintenance task.",
-                                                MaintenanceCommand::show)
-                                        .collected()
-                                        .optional(
-                                                "TYPE",
-                                                "show the task only if it has this type",
-                                                List.of())
-                                        .example("pdctl maintenance show"))
-                        .with(
-                                task(CommandNode.command(
-                                                "delete",
-                                                "Ends a maintenance task.",
-                                                MaintenanceCommand::delete))
-                                        .example("pdctl maintenance delete upgrade t1"));
+                        .about("To stop a store, see 'pdctl store maintenance' instead.");
+        task(group.subcommand("set", "Starts a maintenance task.", MaintenanceCommand::set))
+                .option("--desc", "TEXT", "a description of the task")
+                .example("pdctl maintenance set upgrade t1" + " --desc 'to 8.5.2'");
+        group.subcommand("show", "Shows the current maintenance task.", MaintenanceCommand::show)
+                .collected()
+                .optional("TYPE", "show the task only if it has this type", List.of())
+                .example("pdctl maintenance show");
+        task(group.subcommand("delete", "Ends a maintenance task.", MaintenanceCommand::delete))
+                .example("pdctl maintenance delete upgrade t1");
         return MaintenanceActions.addTo(group);
     }
 

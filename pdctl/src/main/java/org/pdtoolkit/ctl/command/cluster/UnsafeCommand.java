@@ -18,7 +18,6 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.text.Durations;
 
 /**
@@ -33,11 +32,11 @@ public final class UnsafeCommand {
 
     public static CommandNode node() {
         CommandNode recovery =
-                Confirmation.flag(
-                                CommandNode.command(
-                                        GlobalOptions.RECOVERY,
-                                        "Recovers regions whose quorum was on failed stores.",
-                                        UnsafeCommand::run))
+                CommandNode.command(
+                                GlobalOptions.RECOVERY,
+                                "Recovers regions whose quorum was on failed stores.",
+                                UnsafeCommand::run)
+                        .confirmable()
                         .optional(
                                 "ID,ID...",
                                 "the permanently failed stores",
@@ -58,20 +57,12 @@ public final class UnsafeCommand {
                                         + " here. It takes seconds, or a duration such as 10m.",
                                 "If the PD leader changes, the recovery stops; run the"
                                         + " command again.")
-                        .example(EXAMPLE, "pdctl unsafe remove-failed-stores show")
-                        .with(
-                                CommandNode.command(
-                                                "show",
-                                                "Shows the recovery progress.",
-                                                UnsafeCommand::show)
-                                        .collected()
-                                        .example("pdctl unsafe remove-failed-stores show"))
-                        .with(
-                                CommandNode.command(
-                                                "abort",
-                                                "Aborts the recovery.",
-                                                UnsafeCommand::abort)
-                                        .example("pdctl unsafe remove-failed-stores abort"));
+                        .example(EXAMPLE, "pdctl unsafe remove-failed-stores show");
+        recovery.subcommand("show", "Shows the recovery progress.", UnsafeCommand::show)
+                .collected()
+                .example("pdctl unsafe remove-failed-stores show");
+        recovery.subcommand("abort", "Aborts the recovery.", UnsafeCommand::abort)
+                .example("pdctl unsafe remove-failed-stores abort");
         return CommandNode.group(
                         "unsafe", "Recovers the cluster from lost stores or invalid records.")
                 .with(recovery)
@@ -79,13 +70,12 @@ public final class UnsafeCommand {
     }
 
     private static CommandNode deleteRecordNode() {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                        "delete-record",
-                                        "Deletes a stored record that the leader cannot read.",
-                                        UnsafeCommand::deleteRecord)
-                                .needsCluster()
-                                .schema(Success.class))
+        return CommandNode.command(
+                        "delete-record",
+                        "Deletes a stored record that the leader cannot read.",
+                        UnsafeCommand::deleteRecord)
+                .writes()
+                .confirmable()
                 .argument("PATH", "the record's path, as shown by 'pdctl doctor'")
                 .about(
                         "Only a record that is marked invalid can be deleted. Scheduling"

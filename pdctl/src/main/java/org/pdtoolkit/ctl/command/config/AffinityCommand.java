@@ -28,37 +28,28 @@ final class AffinityCommand {
     private AffinityCommand() {}
 
     static CommandNode node() {
-        return CommandNode.group("affinity", "Keeps the regions of a table on the same stores.")
-                .with(
-                        table(
-                                        CommandNode.command(
-                                                        "show",
-                                                        "Shows one affinity group, or all.",
-                                                        AffinityCommand::show)
-                                                .collected())
-                                .example("pdctl config affinity show --table-id 100"))
-                .with(
-                        table(
-                                        Confirmation.flag(
-                                                CommandNode.command(
-                                                        "delete",
-                                                        "Deletes the affinity group of a table.",
-                                                        AffinityCommand::delete)))
-                                .flag("--force", "delete even if the group still has key ranges")
-                                .example("pdctl config affinity delete --table-id 100 --force"))
-                .with(
-                        table(
-                                        CommandNode.command(
-                                                "update",
-                                                "Sets the leader and voter stores of a group.",
-                                                AffinityCommand::update))
-                                .option(
-                                        "--leader",
-                                        "STORE",
-                                        "the store for all leaders",
-                                        CompletionSource.STORES)
-                                .option("--voters", "STORE,...", "the stores for all voters")
-                                .example(UPDATE));
+        CommandNode group =
+                CommandNode.group("affinity", "Keeps the regions of a table on the same stores.");
+        table(group.subcommand("show", "Shows one affinity group, or all.", AffinityCommand::show))
+                .collected()
+                .example("pdctl config affinity show --table-id 100");
+        table(
+                        group.subcommand(
+                                        "delete",
+                                        "Deletes the affinity group of a table.",
+                                        AffinityCommand::delete)
+                                .confirmable())
+                .flag("--force", "delete even if the group still has key ranges")
+                .example("pdctl config affinity delete --table-id 100 --force");
+        table(
+                        group.subcommand(
+                                "update",
+                                "Sets the leader and voter stores of a group.",
+                                AffinityCommand::update))
+                .option("--leader", "STORE", "the store for all leaders", CompletionSource.STORES)
+                .option("--voters", "STORE,...", "the stores for all voters")
+                .example(UPDATE);
+        return group;
     }
 
     private static CommandNode table(CommandNode node) {

@@ -44,33 +44,30 @@ final class ConfigChange {
     private ConfigChange() {}
 
     static CommandNode set() {
-        return CommandNode.command("set", "Changes a cluster setting.", ConfigChange::setItem)
-                .optional(
-                        "KEY",
-                        "the setting, with or without its section",
-                        CompletionSource.SETTINGS)
-                .optional(
-                        "VALUE",
-                        "a number, true, false or a string",
-                        new DependentValues(
-                                List.of(), typed -> SettingValues.examples(typed.get(0))))
-                .dashedArguments()
-                .about("'pdctl config reset KEY' restores the default.")
-                .example(
-                        "pdctl config set leader-schedule-limit 8",
-                        "pdctl config set schedule.max-merge-region-size 54")
-                .with(
-                        property("set", "Sets a label property, such as reject-leader.")
-                                .example("pdctl config set label-property reject-leader zone z1"))
-                .with(
-                        CommandNode.command(
-                                        "cluster-version",
-                                        "Sets the cluster version (the minimum store version).",
-                                        ConfigChange::setVersion)
-                                .argument("VERSION", "the version, such as 8.5.0")
-                                .example("pdctl config set cluster-version 8.5.0"))
-                .with(mode())
-                .with(middleware());
+        CommandNode command =
+                CommandNode.command("set", "Changes a cluster setting.", ConfigChange::setItem)
+                        .optional(
+                                "KEY",
+                                "the setting, with or without its section",
+                                CompletionSource.SETTINGS)
+                        .optional(
+                                "VALUE",
+                                "a number, true, false or a string",
+                                new DependentValues(
+                                        List.of(), typed -> SettingValues.examples(typed.get(0))))
+                        .dashedArguments()
+                        .about("'pdctl config reset KEY' restores the default.")
+                        .example(
+                                "pdctl config set leader-schedule-limit 8",
+                                "pdctl config set schedule.max-merge-region-size 54")
+                        .with(property("set", "Sets a label property, such as reject-leader."));
+        command.subcommand(
+                        "cluster-version",
+                        "Sets the cluster version (the minimum store version).",
+                        ConfigChange::setVersion)
+                .argument("VERSION", "the version, such as 8.5.0")
+                .example("pdctl config set cluster-version 8.5.0");
+        return command.with(mode()).with(middleware());
     }
 
     private static void setItem(Invocation call) {
@@ -147,18 +144,15 @@ final class ConfigChange {
     static CommandNode delete() {
         return CommandNode.group("delete", "Removes a setting.")
                 .with(TemporaryCommands.delete())
-                .with(
-                        property("delete", "Removes a label property, such as reject-leader.")
-                                .example(
-                                        "pdctl config delete label-property reject-leader"
-                                                + " zone z1"));
+                .with(property("delete", "Removes a label property, such as reject-leader."));
     }
 
     private static CommandNode property(String action, String summary) {
         return CommandNode.command("label-property", summary, call -> changeProperty(call, action))
                 .argument("TYPE", "the property type", List.of("reject-leader"))
                 .argument("LABEL", "the store label key", CompletionSource.LABELS)
-                .argument("VALUE", "the store label value");
+                .argument("VALUE", "the store label value")
+                .example("pdctl config " + action + " label-property reject-leader zone z1");
     }
 
     private static void changeProperty(Invocation call, String action) {

@@ -59,52 +59,33 @@ public final class ConfigCommand {
     }
 
     private static CommandNode show() {
-        return fromPd(
-                        CommandNode.command(
-                                        "show",
-                                        "Shows the schedule and replication settings.",
-                                        ConfigCommand::main)
-                                .collected())
+        CommandNode show =
+                CommandNode.command(
+                        "show",
+                        "Shows the schedule and replication settings.",
+                        ConfigCommand::main);
+        fromPd(show)
+                .collected()
                 .optional("KEY", "one setting, such as max-replicas", CompletionSource.SETTINGS)
-                .example("pdctl config show", "pdctl config show schedule")
-                .with(fromPd(part("all", "Shows the leader's full configuration.", ConfigApi.ALL)))
-                .with(fromPd(part("schedule", "Shows the schedule settings.", ConfigApi.SCHEDULE)))
-                .with(
-                        fromPd(
-                                part(
-                                        "replication",
-                                        "Shows the replication settings.",
-                                        ConfigApi.REPLICATION)))
-                .with(DefaultSettings.show())
-                .with(TemporaryCommands.show())
-                .with(
-                        part(
-                                "label-property",
-                                "Shows the label properties.",
-                                ConfigApi.LABEL_PROPERTIES))
-                .with(
-                        part(
-                                "cluster-version",
-                                "Shows the cluster's version.",
-                                ConfigApi.CLUSTER_VERSION))
-                .with(
-                        part(
-                                "replication-mode",
-                                "Shows the replication mode.",
-                                ConfigApi.REPLICATION_MODE))
-                .with(part("server", "Shows the pd-server settings.", ConfigApi.PD_SERVER))
-                .with(
-                        ApiCommands.node(
-                                        "service-middleware",
-                                        "Shows the audit and rate limit settings.",
-                                        GET,
-                                        AuditApi.MIDDLEWARE)
-                                .collected()
-                                .example("pdctl config show service-middleware"));
+                .example("pdctl config show", "pdctl config show schedule");
+        fromPd(part(show, "all", "Shows the leader's full configuration.", ConfigApi.ALL));
+        fromPd(part(show, "schedule", "Shows the schedule settings.", ConfigApi.SCHEDULE));
+        fromPd(part(show, "replication", "Shows the replication settings.", ConfigApi.REPLICATION));
+        show.with(DefaultSettings.show()).with(TemporaryCommands.show());
+        part(show, "label-property", "Shows the label properties.", ConfigApi.LABEL_PROPERTIES);
+        part(show, "cluster-version", "Shows the cluster's version.", ConfigApi.CLUSTER_VERSION);
+        part(show, "replication-mode", "Shows the replication mode.", ConfigApi.REPLICATION_MODE);
+        part(show, "server", "Shows the pd-server settings.", ConfigApi.PD_SERVER);
+        part(
+                show,
+                "service-middleware",
+                "Shows the audit and rate limit settings.",
+                AuditApi.MIDDLEWARE);
+        return show;
     }
 
-    private static CommandNode part(String name, String summary, Route<?> route) {
-        return CommandNode.command(name, summary, call -> showPart(call, route))
+    private static CommandNode part(CommandNode show, String name, String summary, Route<?> route) {
+        return show.subcommand(name, summary, call -> showPart(call, route))
                 .collected()
                 .example("pdctl config show " + name);
     }

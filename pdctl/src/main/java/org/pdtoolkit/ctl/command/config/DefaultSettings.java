@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.schedule.option.Setting;
 
@@ -66,8 +65,7 @@ final class DefaultSettings {
     static CommandNode reset() {
         return CommandNode.command(
                         "reset", "Resets a setting to its default.", DefaultSettings::reset)
-                .needsCluster()
-                .schema(Success.class)
+                .writes()
                 .argument(
                         "KEY",
                         "the setting, with or without its section",

@@ -7,7 +7,6 @@ import org.pdtoolkit.api.Route;
 import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.UserFiles;
@@ -24,62 +23,42 @@ final class PlacementRules {
     private PlacementRules() {}
 
     static CommandNode node() {
-        return CommandNode.group("placement-rules", "Shows and changes the placement rules.")
+        CommandNode group =
+                CommandNode.group("placement-rules", "Shows and changes the placement rules.")
+                        .about(
+                                "To keep a table's leaders in a zone, use a placement policy in TiDB;"
+                                        + " 'pdctl help placement' has the SQL.");
+        group.subcommand("enable", "Enables placement rules.", call -> enable(call, true))
+                .example("pdctl config placement-rules enable");
+        group.subcommand(
+                        "disable",
+                        "Disables placement rules; max-replicas applies instead.",
+                        call -> enable(call, false))
+                .example("pdctl config placement-rules disable");
+        withFilterFlags(
+                        group.subcommand(
+                                "show", "Shows the placement rules.", PlacementRules::show))
+                .readsBundle()
+                .flag("--detail", "with --region: show which peer matches which rule")
+                .example(
+                        "pdctl config placement-rules show",
+                        "pdctl config placement-rules show --region 2 --detail");
+        withFilterFlags(
+                        group.subcommand(
+                                "load", "Downloads the rules to a file.", PlacementRules::load))
+                .readsBundle()
+                .option("--out", "FILE", "the file to overwrite, default rules.json")
+                .example("pdctl config placement-rules load --out rules.json");
+        group.subcommand("save", "Uploads the rules in a file to PD.", PlacementRules::save)
+                .confirmable()
+                .option("--in", "FILE", "the file to read, default rules.json")
                 .about(
-                        "To keep a table's leaders in a zone, use a placement policy in TiDB;"
-                                + " 'pdctl help placement' has the SQL.")
-                .with(
-                        CommandNode.command(
-                                        "enable",
-                                        "Enables placement rules.",
-                                        call -> enable(call, true))
-                                .example("pdctl config placement-rules enable"))
-                .with(
-                        CommandNode.command(
-                                        "disable",
-                                        "Disables placement rules; max-replicas applies instead.",
-                                        call -> enable(call, false))
-                                .example("pdctl config placement-rules disable"))
-                .with(
-                        withFilterFlags(
-                                        CommandNode.command(
-                                                        "show",
-                                                        "Shows the placement rules.",
-                                                        PlacementRules::show)
-                                                .readsBundle())
-                                .flag(
-                                        "--detail",
-                                        "with --region: show which peer matches which rule")
-                                .example(
-                                        "pdctl config placement-rules show",
-                                        "pdctl config placement-rules show --region 2 --detail"))
-                .with(
-                        withFilterFlags(
-                                        CommandNode.command(
-                                                        "load",
-                                                        "Downloads the rules to a file.",
-                                                        PlacementRules::load)
-                                                .readsBundle())
-                                .option(
-                                        "--out",
-                                        "FILE",
-                                        "the file to overwrite, default rules.json")
-                                .example("pdctl config placement-rules load --out rules.json"))
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "save",
-                                                "Uploads the rules in a file to PD.",
-                                                PlacementRules::save))
-                                .option("--in", "FILE", "the file to read, default rules.json")
-                                .about(
-                                        "The file holds a rule or a list of rules. A rule"
-                                                + " with a count"
-                                                + " of 0 is deleted. Rules that are not in the"
-                                                + " file are kept.")
-                                .example("pdctl config placement-rules save --in rules.json"))
-                .with(RuleGroups.groups())
-                .with(RuleGroups.bundles());
+                        "The file holds a rule or a list of rules. A rule"
+                                + " with a count"
+                                + " of 0 is deleted. Rules that are not in the"
+                                + " file are kept.")
+                .example("pdctl config placement-rules save --in rules.json");
+        return group.with(RuleGroups.groups()).with(RuleGroups.bundles());
     }
 
     private static void enable(Invocation call, boolean enabled) {

@@ -13,7 +13,6 @@ import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
-import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.cli.Values;
@@ -34,33 +33,22 @@ final class RuleGroups {
     private RuleGroups() {}
 
     static CommandNode groups() {
-        return CommandNode.group("rule-group", "Shows and configures rule groups.")
-                .with(
-                        ConfigCommand.fromPd(
-                                        CommandNode.command(
-                                                        "show",
-                                                        "Shows one rule group, or all.",
-                                                        RuleGroups::show)
-                                                .readsBundle())
-                                .optional(
-                                        "GROUP",
-                                        "the group id; default: all groups",
-                                        CompletionSource.RULE_GROUPS)
-                                .example(RULES + "rule-group show"))
-                .with(
-                        CommandNode.command(
-                                        "set",
-                                        "Sets the index and override flag of a group.",
-                                        RuleGroups::set)
-                                .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
-                                .argument(
-                                        "INDEX", "groups are applied in order of increasing index")
-                                .argument(
-                                        "OVERRIDE",
-                                        "whether the group overrides those with a lower index",
-                                        List.of("true", "false"))
-                                .example(RULES + "rule-group set pd 100 true"))
-                .with(delete("rule-group"));
+        CommandNode group = CommandNode.group("rule-group", "Shows and configures rule groups.");
+        ConfigCommand.fromPd(
+                        group.subcommand("show", "Shows one rule group, or all.", RuleGroups::show))
+                .readsBundle()
+                .optional(
+                        "GROUP", "the group id; default: all groups", CompletionSource.RULE_GROUPS)
+                .example(RULES + "rule-group show");
+        group.subcommand("set", "Sets the index and override flag of a group.", RuleGroups::set)
+                .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
+                .argument("INDEX", "groups are applied in order of increasing index")
+                .argument(
+                        "OVERRIDE",
+                        "whether the group overrides those with a lower index",
+                        List.of("true", "false"))
+                .example(RULES + "rule-group set pd 100 true");
+        return group.with(delete("rule-group"));
     }
 
     private static void show(Invocation call) {
@@ -84,9 +72,8 @@ final class RuleGroups {
     }
 
     private static CommandNode delete(String parent) {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                "delete", "Deletes a group with its rules.", RuleGroups::delete))
+        return CommandNode.command("delete", "Deletes a group with its rules.", RuleGroups::delete)
+                .confirmable()
                 .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
                 .flag("--regexp", "treat GROUP as a regular expression")
                 .example(RULES + parent + " delete pd");
@@ -116,55 +103,39 @@ final class RuleGroups {
     }
 
     static CommandNode bundles() {
-        return CommandNode.group("rule-bundle", "Shows and replaces rule groups with their rules.")
-                .with(
-                        ConfigCommand.fromPd(
-                                        CommandNode.command(
-                                                        "get",
-                                                        "Shows a group with its rules.",
-                                                        RuleGroups::get)
-                                                .readsBundle())
-                                .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
-                                .option(
-                                        "--out",
-                                        "FILE",
-                                        "write to this file instead of standard output")
-                                .example(RULES + "rule-bundle get pd"))
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "set",
-                                                "Uploads one group from a file,"
-                                                        + " replacing its rules.",
-                                                RuleGroups::setBundle))
-                                .optional(
-                                        "GROUP",
-                                        "the group_id that the file must have",
-                                        CompletionSource.RULE_GROUPS)
-                                .option("--in", "FILE", "the file to read, default group.json")
-                                .example(RULES + "rule-bundle set --in group.json"))
-                .with(delete("rule-bundle"))
-                .with(
-                        ConfigCommand.fromPd(
-                                        CommandNode.command(
-                                                        "load",
-                                                        "Downloads all groups to a file.",
-                                                        RuleGroups::load)
-                                                .readsBundle())
-                                .option(
-                                        "--out",
-                                        "FILE",
-                                        "the file to overwrite, default rules.json")
-                                .example(RULES + "rule-bundle load --out rules.json"))
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "save",
-                                                "Replaces all groups with those in a file.",
-                                                RuleGroups::save))
-                                .option("--in", "FILE", "the file to read, default rules.json")
-                                .flag("--partial", "keep the groups that are not in the file")
-                                .example(RULES + "rule-bundle save --in rules.json --partial"));
+        CommandNode group =
+                CommandNode.group(
+                        "rule-bundle", "Shows and replaces rule groups with their rules.");
+        ConfigCommand.fromPd(
+                        group.subcommand("get", "Shows a group with its rules.", RuleGroups::get))
+                .readsBundle()
+                .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
+                .option("--out", "FILE", "write to this file instead of standard output")
+                .example(RULES + "rule-bundle get pd");
+        group.subcommand(
+                        "set",
+                        "Uploads one group from a file," + " replacing its rules.",
+                        RuleGroups::setBundle)
+                .confirmable()
+                .optional(
+                        "GROUP",
+                        "the group_id that the file must have",
+                        CompletionSource.RULE_GROUPS)
+                .option("--in", "FILE", "the file to read, default group.json")
+                .example(RULES + "rule-bundle set --in group.json");
+        group.with(delete("rule-bundle"));
+        ConfigCommand.fromPd(
+                        group.subcommand(
+                                "load", "Downloads all groups to a file.", RuleGroups::load))
+                .readsBundle()
+                .option("--out", "FILE", "the file to overwrite, default rules.json")
+                .example(RULES + "rule-bundle load --out rules.json");
+        group.subcommand("save", "Replaces all groups with those in a file.", RuleGroups::save)
+                .confirmable()
+                .option("--in", "FILE", "the file to read, default rules.json")
+                .flag("--partial", "keep the groups that are not in the file")
+                .example(RULES + "rule-bundle save --in rules.json --partial");
+        return group;
     }
 
     private static void get(Invocation call) {

@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.config;
 
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
-import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.cli.UserFiles;
@@ -43,11 +42,11 @@ final class SettingsCommands {
     static CommandNode diff() {
         return withFile(
                         CommandNode.command(
-                                        "diff",
-                                        "Compares the cluster with a settings file.",
-                                        SettingsCommands::diff)
-                                .needsCluster()
-                                .schema(SettingsReport.Diff.class))
+                                "diff",
+                                "Compares the cluster with a settings file.",
+                                SettingsCommands::diff))
+                .needsCluster()
+                .schema(SettingsReport.Diff.class)
                 .about(
                         "Exits with 0 if the cluster matches, with 9 if it differs, and with 2 if"
                                 + " the file has a mistake. If the file says 'complete: true', a"
@@ -56,14 +55,14 @@ final class SettingsCommands {
     }
 
     static CommandNode apply() {
-        return Confirmation.flag(
-                        withFile(
-                                CommandNode.command(
-                                                "apply",
-                                                "Changes the cluster to match a settings file.",
-                                                call -> new SettingsApply(call, read(call)).run())
-                                        .needsCluster()
-                                        .schema(SettingsReport.Applied.class)))
+        return withFile(
+                        CommandNode.command(
+                                        "apply",
+                                        "Changes the cluster to match a settings file.",
+                                        call -> new SettingsApply(call, read(call)).run())
+                                .needsCluster()
+                                .schema(SettingsReport.Applied.class))
+                .confirmable()
                 .flag(PRUNE, "delete the rules, schedulers and labels that a complete file lacks")
                 .about(
                         "Validates the whole file, shows the changes, applies them and reads them"

@@ -54,13 +54,13 @@ final class TemporaryCommands {
     }
 
     static CommandNode delete() {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                        "temporary",
-                                        "Ends temporary settings and pauses before they expire.",
-                                        TemporaryCommands::clear)
-                                .needsCluster()
-                                .schema(Ended.class))
+        return CommandNode.command(
+                        "temporary",
+                        "Ends temporary settings and pauses before they expire.",
+                        TemporaryCommands::clear)
+                .needsCluster()
+                .schema(Ended.class)
+                .confirmable()
                 .varargs("NAME...", "names from 'pdctl config show temporary'")
                 .flag(ALL, "end all temporary settings and pauses")
                 .about(

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.context;
 
-import org.pdtoolkit.ctl.client.WriteWatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.render.Success;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.BomText;
@@ -35,57 +34,51 @@ public final class ContextCommand {
     private ContextCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "context",
-                        "Lists and manages contexts (named clusters).",
-                        ContextCommand::list)
-                .needsCluster()
-                .schema(Context[].class)
+        CommandNode command =
+                CommandNode.command(
+                                "context",
+                                "Lists and manages contexts (named clusters).",
+                                ContextCommand::list)
+                        .needsCluster()
+                        .schema(Context[].class)
+                        .about(
+                                "A context stores a cluster's addresses and TLS files in"
+                                        + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
+                                        + " command.")
+                        .example("pdctl context", "pdctl --context test member");
+        command.subcommand("use", "Sets the default context.", ContextCommand::use)
+                .writes()
+                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
+                .example("pdctl context use test");
+        command.subcommand("add", "Adds a context.", ContextCommand::add)
+                .writes()
+                .argument("NAME", "letters, digits, - and _")
+                .flag(PRODUCTION, "mark the cluster as production in the shell prompt")
+                .option(
+                        CONFIRM,
+                        "WHEN",
+                        "when destructive commands need confirmation:"
+                                + " terminal (default) or always")
                 .about(
-                        "A context stores a cluster's addresses and TLS files in"
-                                + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
-                                + " command.")
-                .example("pdctl context", "pdctl --context test member")
-                .with(
-                        CommandNode.command("use", "Sets the default context.", ContextCommand::use)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
-                                .example("pdctl context use test"))
-                .with(
-                        CommandNode.command("add", "Adds a context.", ContextCommand::add)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "letters, digits, - and _")
-                                .flag(
-                                        PRODUCTION,
-                                        "mark the cluster as production in the shell prompt")
-                                .option(
-                                        CONFIRM,
-                                        "WHEN",
-                                        "when destructive commands need confirmation:"
-                                                + " terminal (default) or always")
-                                .about(
-                                        "Saves the addresses, TLS files and user given"
-                                                + " on the same command line. With --user and no"
-                                                + " --password-file, asks for the password and"
-                                                + " saves it in a file that only you can read.",
-                                        "With --confirm always, destructive commands ask"
-                                                + " on the terminal even in a pipe or script, and"
-                                                + " need --yes where there is no terminal. Use it"
-                                                + " for production.",
-                                        "With --production or --confirm always, also reads and"
-                                                + " saves the cluster id, so that both apply at"
-                                                + " every address of the cluster.")
-                                .example(
-                                        "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
-                                                + " prod --production --confirm always"))
-                .with(
-                        CommandNode.command("remove", "Removes a context.", ContextCommand::remove)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
-                                .example("pdctl context remove test"));
+                        "Saves the addresses, TLS files and user given"
+                                + " on the same command line. With --user and no"
+                                + " --password-file, asks for the password and"
+                                + " saves it in a file that only you can read.",
+                        "With --confirm always, destructive commands ask"
+                                + " on the terminal even in a pipe or script, and"
+                                + " need --yes where there is no terminal. Use it"
+                                + " for production.",
+                        "With --production or --confirm always, also reads and"
+                                + " saves the cluster id, so that both apply at"
+                                + " every address of the cluster.")
+                .example(
+                        "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
+                                + " prod --production --confirm always");
+        command.subcommand("remove", "Removes a context.", ContextCommand::remove)
+                .writes()
+                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
+                .example("pdctl context remove test");
+        return command;
     }
 
     private static void list(Invocation call) {
@@ -111,7 +104,7 @@ public final class ContextCommand {
         String name = call.argument(0);
         config.require(name);
         WriteWatch.record(!name.equals(config.current()));
-config.saveCurrent(name);
+        config.saveCurrent(name);
         call.session()
                 .use(
                         GlobalOptions.inContext(config, name)
@@ -157,7 +150,7 @@ config.saveCurrent(name);
                     "check the file's permissions and the free disk space");
         }
         WriteWatch.record(true);
-call.success(Map.of("context", name, "file", file.toString()));
+        call.success(Map.of("context", name, "file", file.toString()));
     }
 
     private static void remove(Invocation call) {
@@ -189,7 +182,7 @@ call.success(Map.of("context", name, "file", file.toString()));
                     "edit the file that defines the context, such as /etc/pdctl/config.toml");
         }
         WriteWatch.record(true);
-// Print the address of the removed context, so that the user can add it again if needed.
+        // Print the address of the removed context, so that the user can add it again if needed.
         call.success(Map.of("context", name, "pd", config.text(name, "pd")));
     }
 

@@ -48,36 +48,34 @@ public final class DebugCommand {
      */
     public static CommandNode node(Session.Runner runner, Supplier<Map<String, CommandNode>> tree) {
         CollectedCommands commands = new CollectedCommands(runner, tree);
-        return CommandNode.group("debug", "Collects data for an investigation.")
-                .with(
-                        CommandNode.command(
-                                        "bundle",
-                                        "Saves the cluster's state, history and logs to a file.",
-                                        call -> bundle(call, commands))
-                                .needsCluster()
-                                .schema(Saved.class)
-                                .argument("FILE", "the zip file to create", CompletionSource.FILES)
-                                .flag(NO_REDACT, "keep region keys and table names")
-                                .flag(
-                                        REDACT,
-                                        "replace keys by numbers in the same order (the default)")
-                                .flag(FORCE, "replace FILE if it exists")
-                                .about(
-                                        "Saves the stores, regions, settings and doctor's findings,"
-                                                + " and from each member that responds its history,"
-                                                + " metrics, recent log and thread dump. Works"
-                                                + " without a quorum, and lists what it could not"
-                                                + " get. 'pdctl --bundle FILE' runs commands on the"
-                                                + " result.",
-                                        "Passwords, tokens, private keys and the values of clients'"
-                                                + " etcd keys are left out. Region keys,"
-                                                + " which can contain users' data, are"
-                                                + " replaced by numbers, and table names"
-                                                + " are left out. Addresses, other names"
-                                                + " and labels stay. FILE has mode"
-                                                + " 0600. With roles on, logs, thread dumps and the"
-                                                + " audit log need the role operator.")
-                                .example(EXAMPLE, EXAMPLE + " " + NO_REDACT));
+        CommandNode group = CommandNode.group("debug", "Collects data for an investigation.");
+        group.subcommand(
+                        "bundle",
+                        "Saves the cluster's state, history and logs to a file.",
+                        call -> bundle(call, commands))
+                .needsCluster()
+                .schema(Saved.class)
+                .argument("FILE", "the zip file to create", CompletionSource.FILES)
+                .flag(NO_REDACT, "keep region keys and table names")
+                .flag(REDACT, "replace keys by numbers in the same order (the default)")
+                .flag(FORCE, "replace FILE if it exists")
+                .about(
+                        "Saves the stores, regions, settings and doctor's findings,"
+                                + " and from each member that responds its history,"
+                                + " metrics, recent log and thread dump. Works"
+                                + " without a quorum, and lists what it could not"
+                                + " get. 'pdctl --bundle FILE' runs commands on the"
+                                + " result.",
+                        "Passwords, tokens, private keys and the values of clients'"
+                                + " etcd keys are left out. Region keys,"
+                                + " which can contain users' data, are"
+                                + " replaced by numbers, and table names"
+                                + " are left out. Addresses, other names"
+                                + " and labels stay. FILE has mode"
+                                + " 0600. With roles on, logs, thread dumps and the"
+                                + " audit log need the role operator.")
+                .example(EXAMPLE, EXAMPLE + " " + NO_REDACT);
+        return group;
     }
 
     private static void bundle(Invocation call, CollectedCommands commands) {

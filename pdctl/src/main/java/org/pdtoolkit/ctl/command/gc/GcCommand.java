@@ -27,24 +27,25 @@ public final class GcCommand {
     }
 
     public static CommandNode servicePoints() {
-        return CommandNode.command(
-                        "service-gc-safepoint",
-                        "Lists the service GC safe points, oldest first.",
-                        GcCommand::show)
-                .collected()
-                .example("pdctl service-gc-safepoint")
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "delete",
-                                                "Deletes the GC safe point of a service.",
-                                                GcCommand::deleteSafePoint))
-                                .argument("SERVICE", "the service_id from the list")
-                                .about(
-                                        "Use this only if the service is permanently"
-                                                + " gone. Afterwards, GC may delete data that the"
-                                                + " service needs.")
-                                .example("pdctl service-gc-safepoint delete ticdc"));
+        CommandNode command =
+                CommandNode.command(
+                                "service-gc-safepoint",
+                                "Lists the service GC safe points, oldest first.",
+                                GcCommand::show)
+                        .collected()
+                        .example("pdctl service-gc-safepoint");
+        command.subcommand(
+                        "delete",
+                        "Deletes the GC safe point of a service.",
+                        GcCommand::deleteSafePoint)
+                .confirmable()
+                .argument("SERVICE", "the service_id from the list")
+                .about(
+                        "Use this only if the service is permanently"
+                                + " gone. Afterwards, GC may delete data that the"
+                                + " service needs.")
+                .example("pdctl service-gc-safepoint delete ticdc");
+        return command;
     }
 
     private static void show(Invocation call) {

@@ -7,7 +7,6 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.render.Success;
 
 /** {@code gc-state correct}: corrects the stored values that are ahead of the timestamps. */
 final class GcCorrectCommand {
@@ -15,13 +14,12 @@ final class GcCorrectCommand {
     private GcCorrectCommand() {}
 
     static CommandNode node() {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                        "correct",
-                                        "Lowers safe points that are ahead of the timestamps.",
-                                        GcCorrectCommand::correct)
-                                .needsCluster()
-                                .schema(Success.class))
+        return CommandNode.command(
+                        "correct",
+                        "Lowers safe points that are ahead of the timestamps.",
+                        GcCorrectCommand::correct)
+                .writes()
+                .confirmable()
                 .flag("--force", "lower a GC safe point although stores may be running")
                 .about(
                         "Sets each safe point that is more than a minute ahead to the current"

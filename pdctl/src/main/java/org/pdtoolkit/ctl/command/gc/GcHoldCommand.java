@@ -8,7 +8,6 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Response;
-import org.pdtoolkit.ctl.render.Success;
 
 /** {@code gc-state hold}: shows and ends the hold of the GC safe point after a recovery. */
 final class GcHoldCommand {
@@ -37,13 +36,12 @@ final class GcHoldCommand {
     }
 
     private static CommandNode release() {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                        "release",
-                                        "Gives the stores the stored GC safe point again.",
-                                        GcHoldCommand::release)
-                                .needsCluster()
-                                .schema(Success.class))
+        return CommandNode.command(
+                        "release",
+                        "Gives the stores the stored GC safe point again.",
+                        GcHoldCommand::release)
+                .writes()
+                .confirmable()
                 .flag("--force", "release although stores have not restarted")
                 .about(
                         "PD refuses until every store that it knows of has restarted since the"

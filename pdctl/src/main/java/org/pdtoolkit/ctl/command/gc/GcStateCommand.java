@@ -22,32 +22,25 @@ public final class GcStateCommand {
     private GcStateCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("gc-state", "Shows GC safe points and GC barriers.")
-                .with(
-                        barriers(
-                                        CommandNode.command(
-                                                        "all",
-                                                        "Shows the GC state of all keyspaces.",
-                                                        GcStateCommand::all)
-                                                .collected()
-                                                .schema(GcStates.class))
-                                .example("pdctl gc-state all"))
-                .with(
-                        barriers(
-                                        CommandNode.command(
-                                                        "keyspace",
-                                                        "Shows the GC state of one keyspace.",
-                                                        GcStateCommand::one)
-                                                .readsBundle()
-                                                .schema(OfKeyspace.class))
-                                .argument(
-                                        "ID",
-                                        "the keyspace id, or "
-                                                + GcStates.NO_KEYSPACE
-                                                + " for the null keyspace")
-                                .example(EXAMPLE))
-                .with(GcHoldCommand.node())
-                .with(GcCorrectCommand.node());
+        CommandNode group = CommandNode.group("gc-state", "Shows GC safe points and GC barriers.");
+        barriers(
+                        group.subcommand(
+                                "all", "Shows the GC state of all keyspaces.", GcStateCommand::all))
+                .collected()
+                .schema(GcStates.class)
+                .example("pdctl gc-state all");
+        barriers(
+                        group.subcommand(
+                                "keyspace",
+                                "Shows the GC state of one keyspace.",
+                                GcStateCommand::one))
+                .readsBundle()
+                .schema(OfKeyspace.class)
+                .argument(
+                        "ID",
+                        "the keyspace id, or " + GcStates.NO_KEYSPACE + " for the null keyspace")
+                .example(EXAMPLE);
+        return group.with(GcHoldCommand.node()).with(GcCorrectCommand.node());
     }
 
     private static CommandNode barriers(CommandNode node) {

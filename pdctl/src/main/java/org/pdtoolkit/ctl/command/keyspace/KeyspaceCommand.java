@@ -37,49 +37,35 @@ public final class KeyspaceCommand {
     private KeyspaceCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("keyspace", "Shows and changes keyspaces.")
-                .with(byIdOrName("show", "Shows a keyspace.", KeyspaceCommand::show, node -> node))
-                .with(
-                        CommandNode.command(
-                                        "create", "Creates a keyspace.", KeyspaceCommand::create)
-                                .argument("NAME", "letters, digits, - and _")
-                                .option("--config", "KEY=VALUE,...", "the keyspace's configuration")
-                                .about(
-                                        "Waits until TiKV has split the regions at the"
-                                                + " keyspace boundaries, which can take 30"
-                                                + " seconds.")
-                                .example("pdctl keyspace create ks1 --config a=1,b=2"))
-                .with(updateConfig())
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "update-state",
-                                                "Changes the state of a keyspace.",
-                                                KeyspaceCommand::state))
-                                .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
-                                .argument(
-                                        "STATE", "enabled, disabled, archived or tombstone", STATES)
-                                .about("The archived and tombstone states cannot be undone.")
-                                .example("pdctl keyspace update-state ks1 disabled"))
-                .with(
-                        CommandNode.command("list", "Lists the keyspaces.", KeyspaceCommand::list)
-                                .collected()
-                                .option("--limit", "N", "maximum number of keyspaces")
-                                .option(
-                                        "--page_token",
-                                        "TOKEN",
-                                        "the next_page_token of the previous page")
-                                .example("pdctl keyspace list --limit 100"))
-                .with(
-                        byIdOrName(
-                                "range",
-                                "Shows the key range of a keyspace.",
-                                KeyspaceCommand::range,
-                                node ->
-                                        node.flag("--raw", "use the raw KV key range")
-                                                .schema(Range.class)))
-                .with(KeyspacePlacement.set())
-                .with(KeyspacePlacement.revert());
+        CommandNode group =
+                CommandNode.group("keyspace", "Shows and changes keyspaces.")
+                        .with(byIdOrName("show", "Shows a keyspace.", KeyspaceCommand::show));
+        group.subcommand("create", "Creates a keyspace.", KeyspaceCommand::create)
+                .argument("NAME", "letters, digits, - and _")
+                .option("--config", "KEY=VALUE,...", "the keyspace's configuration")
+                .about(
+                        "Waits until TiKV has split the regions at the"
+                                + " keyspace boundaries, which can take 30"
+                                + " seconds.")
+                .example("pdctl keyspace create ks1 --config a=1,b=2");
+        group.with(updateConfig());
+        group.subcommand("update-state", "Changes the state of a keyspace.", KeyspaceCommand::state)
+                .confirmable()
+                .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
+                .argument("STATE", "enabled, disabled, archived or tombstone", STATES)
+                .about("The archived and tombstone states cannot be undone.")
+                .example("pdctl keyspace update-state ks1 disabled");
+        group.subcommand("list", "Lists the keyspaces.", KeyspaceCommand::list)
+                .collected()
+                .option("--limit", "N", "maximum number of keyspaces")
+                .option("--page_token", "TOKEN", "the next_page_token of the previous page")
+                .example("pdctl keyspace list --limit 100");
+        CommandNode range =
+                byIdOrName("range", "Shows the key range of a keyspace.", KeyspaceCommand::range);
+        for (CommandNode node : range.children().values()) {
+            node.flag("--raw", "use the raw KV key range").schema(Range.class);
+        }
+        return group.with(range).with(KeyspacePlacement.set()).with(KeyspacePlacement.revert());
     }
 
     /**
@@ -90,30 +76,18 @@ public final class KeyspaceCommand {
         void run(Invocation call, boolean named);
     }
 
-    private interface Flags {
-        CommandNode on(CommandNode node);
-    }
-
-    private static CommandNode byIdOrName(
-            String name, String summary, KeyspaceAction action, Flags flags) {
-        CommandNode id =
-                CommandNode.command(
-                                "id",
-                                "Selects the keyspace by id.",
-                                call -> action.run(call, false))
-                        .readsBundle()
-                        .argument("ID", "the keyspace id")
-                        .example("pdctl keyspace " + name + " id 1");
-        CommandNode named =
-                CommandNode.command(
-                                "name",
-                                "Selects the keyspace by name.",
-                                call -> action.run(call, true))
-                        .readsBundle()
-                        .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
-                        .option(REFRESH, "BOOL", "if true, refresh the keyspace group id")
-                        .example("pdctl keyspace " + name + " name DEFAULT");
-        return CommandNode.group(name, summary).with(flags.on(id)).with(flags.on(named));
+    private static CommandNode byIdOrName(String name, String summary, KeyspaceAction action) {
+        CommandNode group = CommandNode.group(name, summary);
+        group.subcommand("id", "Selects the keyspace by id.", call -> action.run(call, false))
+                .readsBundle()
+                .argument("ID", "the keyspace id")
+                .example("pdctl keyspace " + name + " id 1");
+        group.subcommand("name", "Selects the keyspace by name.", call -> action.run(call, true))
+                .readsBundle()
+                .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
+                .option(REFRESH, "BOOL", "if true, refresh the keyspace group id")
+                .example("pdctl keyspace " + name + " name DEFAULT");
+        return group;
     }
 
     private static void show(Invocation call, boolean named) {

@@ -36,11 +36,11 @@ final class KeyspacePlacement {
     }
 
     static CommandNode revert() {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                "revert-placement",
-                                "Removes the placement rules of a keyspace.",
-                                KeyspacePlacement::revert))
+        return CommandNode.command(
+                        "revert-placement",
+                        "Removes the placement rules of a keyspace.",
+                        KeyspacePlacement::revert)
+                .confirmable()
                 .argument("ID", "the keyspace id")
                 .example("pdctl keyspace revert-placement 1");
     }

@@ -21,54 +21,51 @@ public final class MetaGroupCommand {
     private MetaGroupCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group(
+        CommandNode group =
+                CommandNode.group(
                         "meta-service-group",
-                        "Manages external services that store keyspace metadata.")
-                .with(
-                        ApiCommands.node(
-                                        "list",
-                                        "Lists the groups.",
-                                        "list the meta-service groups",
-                                        KeyspaceApi.META_GROUPS)
-                                .collected()
-                                .example("pdctl meta-service-group list"))
-                .with(
-                        CommandNode.command(
-                                        "upsert",
-                                        "Adds groups, or changes their addresses.",
-                                        MetaGroupCommand::upsert)
-                                .option(
-                                        "-g",
-                                        "--group",
-                                        "ID=ADDRESS,...",
-                                        "a group id and its addresses; repeatable")
-                                .example(UPSERT))
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "delete",
-                                                "Deletes groups that have no keyspaces.",
-                                                MetaGroupCommand::delete))
-                                .argument("ID", "the group id")
-                                .varargs("ID...", "more group ids")
-                                .example("pdctl meta-service-group delete g1"))
-                .with(
-                        CommandNode.command(
-                                        "set-enabled",
-                                        "Sets whether a group accepts new keyspaces.",
-                                        MetaGroupCommand::enable)
-                                .argument("ID", "the group id")
-                                .argument("BOOL", "true or false", List.of("true", "false"))
-                                .example("pdctl meta-service-group set-enabled g1 true"))
-                .with(
-                        CommandNode.command(
-                                        "set-assignment-count",
-                                        "Sets the count of keyspaces assigned to a group.",
-                                        MetaGroupCommand::count)
-                                .argument("ID", "the group id")
-                                .argument("COUNT", "the number of keyspaces")
-                                .dashedArguments()
-                                .example("pdctl meta-service-group set-assignment-count g1 0"));
+                        "Manages external services that store keyspace metadata.");
+        group.subcommand(
+                        "list",
+                        "Lists the groups.",
+                        ApiCommands.showing(
+                                "list the meta-service groups", KeyspaceApi.META_GROUPS))
+                .collected()
+                .example("pdctl meta-service-group list");
+        group.subcommand(
+                        "upsert",
+                        "Adds groups, or changes their addresses.",
+                        MetaGroupCommand::upsert)
+                .option(
+                        "-g",
+                        "--group",
+                        "ID=ADDRESS,...",
+                        "a group id and its addresses; repeatable")
+                .example(UPSERT);
+        group.subcommand(
+                        "delete",
+                        "Deletes groups that have no keyspaces.",
+                        MetaGroupCommand::delete)
+                .confirmable()
+                .argument("ID", "the group id")
+                .varargs("ID...", "more group ids")
+                .example("pdctl meta-service-group delete g1");
+        group.subcommand(
+                        "set-enabled",
+                        "Sets whether a group accepts new keyspaces.",
+                        MetaGroupCommand::enable)
+                .argument("ID", "the group id")
+                .argument("BOOL", "true or false", List.of("true", "false"))
+                .example("pdctl meta-service-group set-enabled g1 true");
+        group.subcommand(
+                        "set-assignment-count",
+                        "Sets the count of keyspaces assigned to a group.",
+                        MetaGroupCommand::count)
+                .argument("ID", "the group id")
+                .argument("COUNT", "the number of keyspaces")
+                .dashedArguments()
+                .example("pdctl meta-service-group set-assignment-count g1 0");
+        return group;
     }
 
     private static void upsert(Invocation call) {

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.keyspace;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.ResourceApi;
+import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.DependentValues;
@@ -18,41 +19,34 @@ public final class ResourceCommand {
 
     public static CommandNode node() {
         String words = "pdctl resource-manager config controller ";
+        CommandNode manager =
+                CommandNode.group("resource-manager", "Configures the resource manager.");
+        CommandNode config =
+                manager.subgroup("config", "Shows and changes the resource manager's settings.");
         CommandNode controller =
-                CommandNode.group(
-                                "controller",
-                                "Shows and changes the client-side controller settings.")
-                        .with(
-                                ApiCommands.node(
-                                                "show",
-                                                "Shows the controller settings.",
-                                                "get the controller settings",
-                                                ResourceApi.CONTROLLER)
-                                        .collected()
-                                        .example(words + "show"))
-                        .with(
-                                CommandNode.command(
-                                                "set",
-                                                "Changes a controller setting.",
-                                                ResourceCommand::set)
-                                        .argument("KEY", "the setting name, without its section")
-                                        .argument(
-                                                "VALUE",
-                                                "a number or a string",
-                                                new DependentValues(
-                                                        List.of(),
-                                                        typed ->
-                                                                typed.get(0).startsWith("enable-")
-                                                                        ? List.of("true", "false")
-                                                                        : List.of("10s", "30s")))
-                                        .dashedArguments()
-                                        .example(words + "set ltb-max-wait-duration 10s"));
-        return CommandNode.group("resource-manager", "Configures the resource manager.")
-                .with(
-                        CommandNode.group(
-                                        "config",
-                                        "Shows and changes the resource manager's settings.")
-                                .with(controller));
+                config.subgroup(
+                        "controller", "Shows and changes the client-side controller settings.");
+        Action show = ApiCommands.showing("get the controller settings", ResourceApi.CONTROLLER);
+        controller
+                .subcommand("show", "Shows the controller settings.", show)
+                .collected()
+                .example(words + "show");
+        controller
+                .subcommand("set", "Changes a controller setting.", ResourceCommand::set)
+                .argument("KEY", "the setting name, without its section")
+                .argument(
+                        "VALUE",
+                        "a number or a string",
+                        new DependentValues(List.of(), ResourceCommand::examples))
+                .dashedArguments()
+                .example(words + "set ltb-max-wait-duration 10s");
+        return manager;
+    }
+
+    private static List<String> examples(List<String> typed) {
+        return typed.get(0).startsWith("enable-")
+                ? List.of("true", "false")
+                : List.of("10s", "30s");
     }
 
     private static void set(Invocation call) {

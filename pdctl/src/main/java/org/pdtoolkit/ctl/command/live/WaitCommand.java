@@ -20,7 +20,6 @@ import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.PeerLinks;
-import org.pdtoolkit.ctl.render.Success;
 
 /** {@code wait}: blocks a script until the cluster reaches a given state. */
 public final class WaitCommand {
@@ -81,9 +80,7 @@ public final class WaitCommand {
     /** Returns a subcommand that has the {@code --wait} option. */
     static CommandNode limited(String name, String summary, Action action, String example) {
         return Poller.withWait(
-                        CommandNode.command(name, summary, action)
-                                .needsCluster()
-                                .schema(Success.class),
+                        CommandNode.command(name, summary, action).writes(),
                         "maximum time to wait, default 5m")
                 .example(example);
     }

@@ -18,7 +18,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.GoDuration;
@@ -32,28 +31,26 @@ final class AllocatorCommand {
     private AllocatorCommand() {}
 
     static CommandNode node() {
-        return CommandNode.command(
-                        "allocators",
-                        "Shows the local TSO allocator of each datacentre.",
-                        AllocatorCommand::show)
-                .readsBundle()
-                .schema(Allocators.class)
-                .about("Local allocators exist only if enable-local-tso is set on the members.")
-                .example("pdctl tso allocators", "pdctl tso allocators -o table")
-                .with(
-                        CommandNode.command(
-                                        "transfer",
-                                        "Moves a datacentre's allocator to a member.",
-                                        AllocatorCommand::transfer)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("DC", "the datacentre")
-                                .argument("NAME", "the target member", CompletionSource.MEMBERS)
-                                .option(
-                                        "--wait",
-                                        "DURATION",
-                                        "how long to wait for the transfer, default 10s")
-                                .example("pdctl tso allocators transfer dc-1 pd2"));
+        CommandNode command =
+                CommandNode.command(
+                                "allocators",
+                                "Shows the local TSO allocator of each datacentre.",
+                                AllocatorCommand::show)
+                        .readsBundle()
+                        .schema(Allocators.class)
+                        .about(
+                                "Local allocators exist only if enable-local-tso is set on the members.")
+                        .example("pdctl tso allocators", "pdctl tso allocators -o table");
+        command.subcommand(
+                        "transfer",
+                        "Moves a datacentre's allocator to a member.",
+                        AllocatorCommand::transfer)
+                .writes()
+                .argument("DC", "the datacentre")
+                .argument("NAME", "the target member", CompletionSource.MEMBERS)
+                .option("--wait", "DURATION", "how long to wait for the transfer, default 10s")
+                .example("pdctl tso allocators transfer dc-1 pd2");
+        return command;
     }
 
     private static void show(Invocation call) {

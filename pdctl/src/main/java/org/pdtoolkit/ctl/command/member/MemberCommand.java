@@ -23,16 +23,16 @@ public final class MemberCommand {
     private MemberCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "member", "Shows the members and the leader.", MemberCommand::show)
-                .collected()
-                .example("pdctl member", "pdctl member -o table")
-                .with(
-                        CommandNode.group("leader", "Shows or transfers the leadership.")
-                                .with(showLeader())
-                                .with(LeaderTransfer.resignNode())
-                                .with(LeaderTransfer.transferNode()))
-                .with(ElectionsCommand.node())
+        CommandNode command =
+                CommandNode.command(
+                                "member", "Shows the members and the leader.", MemberCommand::show)
+                        .collected()
+                        .example("pdctl member", "pdctl member -o table");
+        command.subgroup("leader", "Shows or transfers the leadership.")
+                .with(showLeader())
+                .with(LeaderTransfer.resignNode())
+                .with(LeaderTransfer.transferNode());
+        return command.with(ElectionsCommand.node())
                 .with(MemberRemoval.node())
                 .with(priority())
                 .with(MemberList.node())

@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
-import org.pdtoolkit.ctl.render.Success;
 
 /** {@code member promote}: makes a learner a voter, once it has started and caught up. */
 final class MemberPromotion {
@@ -31,8 +30,7 @@ final class MemberPromotion {
     static CommandNode node() {
         return CommandNode.command(
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
-                .needsCluster()
-                .schema(Success.class)
+                .writes()
                 .argument("NAME", "the learner's name", CompletionSource.LEARNERS)
                 .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");

@@ -45,31 +45,29 @@ final class MemberRemoval {
     private MemberRemoval() {}
 
     static CommandNode node() {
-        return CommandNode.group("delete", "Permanently removes a member from the cluster.")
-                .with(
-                        withConfirmation(
-                                CommandNode.command(
-                                                "name",
-                                                "Removes a member by name.",
-                                                call -> ifExists(call, MemberRemoval::byName))
-                                        .argument(
-                                                "NAME", "the member name", CompletionSource.MEMBERS)
-                                        .example("pdctl member delete name pd3")))
-                .with(
-                        withConfirmation(
-                                CommandNode.command(
-                                                "id",
-                                                "Removes a member by id, even if it never started.",
-                                                call -> ifExists(call, MemberRemoval::byId))
-                                        .argument(
-                                                "ID",
-                                                "the member id, in decimal or in hex as"
-                                                        + " 'member' shows it")
-                                        .example(EXAMPLE)));
+        CommandNode group =
+                CommandNode.group("delete", "Permanently removes a member from the cluster.");
+        withConfirmation(
+                group.subcommand(
+                                "name",
+                                "Removes a member by name.",
+                                call -> ifExists(call, MemberRemoval::byName))
+                        .argument("NAME", "the member name", CompletionSource.MEMBERS)
+                        .example("pdctl member delete name pd3"));
+        withConfirmation(
+                group.subcommand(
+                                "id",
+                                "Removes a member by id, even if it never started.",
+                                call -> ifExists(call, MemberRemoval::byId))
+                        .argument(
+                                "ID",
+                                "the member id, in decimal or in hex as" + " 'member' shows it")
+                        .example(EXAMPLE));
+        return group;
     }
 
     private static CommandNode withConfirmation(CommandNode node) {
-        return Confirmation.flag(node)
+        return node.confirmable()
                 .flag(IF_EXISTS, "succeed if there is no such member")
                 .flag(NO_WAIT, "do not wait until TiDB knows another voter")
                 .about(

@@ -67,13 +67,11 @@ final class MemberUpdate {
     }
 
     static CommandNode node() {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                        "update",
-                                        "Changes the peer URLs of members that move.",
-                                        MemberUpdate::run)
-                                .needsCluster()
-                                .schema(Updated.class))
+        return CommandNode.command(
+                        "update", "Changes the peer URLs of members that move.", MemberUpdate::run)
+                .needsCluster()
+                .schema(Updated.class)
+                .confirmable()
                 .optional("NAME", "the member name", CompletionSource.MEMBERS)
                 .option(PEER_URLS, "URLS", "its new advertised peer URLs, separated by commas")
                 .flag(ALL, "store the peer URLs that the responding members are configured with")

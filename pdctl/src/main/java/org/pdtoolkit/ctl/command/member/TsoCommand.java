@@ -38,50 +38,39 @@ public final class TsoCommand {
     private TsoCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "tso",
-                        "Decodes a TSO into its physical and logical parts.",
-                        TsoCommand::run)
+        CommandNode command =
+                CommandNode.command(
+                                "tso",
+                                "Decodes a TSO into its physical and logical parts.",
+                                TsoCommand::run)
+                        .readsBundle()
+                        .schema(Tso.class)
+                        .optional("TS", "a TSO, in decimal or as 0x and hex digits", List.of())
+                        .option(ZONE, "ZONE", "the time zone, such as Asia/Tokyo or +09:00", ZONES)
+                        .dashedArguments()
+                        .about(
+                                "The upper 46 bits are milliseconds since 1970 and the lower 18"
+                                        + " bits are a logical counter. The time is shown in the local"
+                                        + " zone (TZ) unless --zone is given.")
+                        .example(EXAMPLE, "pdctl tso --zone Asia/Tokyo 435994838032056321");
+        command.subcommand("now", "Allocates a timestamp from the cluster.", TsoCommand::now)
+                .needsCluster()
+                .schema(Tso.class)
+                .about("In a pipe, prints only the number. With" + " --dry-run, allocates nothing.")
+                .example("pdctl tso now", "pdctl tso now -o json");
+        command.subcommand("at", "Converts a time to a TSO.", TsoCommand::at)
                 .readsBundle()
                 .schema(Tso.class)
-                .optional("TS", "a TSO, in decimal or as 0x and hex digits", List.of())
-                .option(ZONE, "ZONE", "the time zone, such as Asia/Tokyo or +09:00", ZONES)
-                .dashedArguments()
+                .argument("TIME", "a time, or an age such as 10m", TimeOptions.EXAMPLES)
+                .option(ZONE, "ZONE", "the zone of a TIME that has none", ZONES)
                 .about(
-                        "The upper 46 bits are milliseconds since 1970 and the lower 18"
-                                + " bits are a logical counter. The time is shown in the local"
-                                + " zone (TZ) unless --zone is given.")
-                .example(EXAMPLE, "pdctl tso --zone Asia/Tokyo 435994838032056321")
-                .with(
-                        CommandNode.command(
-                                        "now",
-                                        "Allocates a timestamp from the cluster.",
-                                        TsoCommand::now)
-                                .needsCluster()
-                                .schema(Tso.class)
-                                .about(
-                                        "In a pipe, prints only the number. With"
-                                                + " --dry-run, allocates nothing.")
-                                .example("pdctl tso now", "pdctl tso now -o json"))
-                .with(
-                        CommandNode.command("at", "Converts a time to a TSO.", TsoCommand::at)
-                                .readsBundle()
-                                .schema(Tso.class)
-                                .argument(
-                                        "TIME",
-                                        "a time, or an age such as 10m",
-                                        TimeOptions.EXAMPLES)
-                                .option(ZONE, "ZONE", "the zone of a TIME that has none", ZONES)
-                                .about(
-                                        TimeParser.HELP,
-                                        "The result is the first TSO of that millisecond, for"
-                                                + " tidb_snapshot or BR's --backupts. In a pipe,"
-                                                + " prints only the number. An age counts from"
-                                                + " this host's clock.")
-                                .example(
-                                        "pdctl tso at 10m",
-                                        "pdctl tso at '2026-03-01 03:15' --zone UTC"))
-                .with(AllocatorCommand.node());
+                        TimeParser.HELP,
+                        "The result is the first TSO of that millisecond, for"
+                                + " tidb_snapshot or BR's --backupts. In a pipe,"
+                                + " prints only the number. An age counts from"
+                                + " this host's clock.")
+                .example("pdctl tso at 10m", "pdctl tso at '2026-03-01 03:15' --zone UTC");
+        return command.with(AllocatorCommand.node());
     }
 
     private static void run(Invocation call) {

@@ -42,33 +42,28 @@ public final class MigrateCommand {
     private MigrateCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("migrate", "Moves a cluster from pd-server to pd-node, and back.")
-                .about(
-                        "Start with 'check'. The script from 'plan' makes the move, and runs"
-                                + " 'check', 'record' and 'verify' itself.")
-                .with(checkNode())
-                .with(planNode())
-                .with(
-                        CommandNode.command(
-                                        "record",
-                                        "Saves the state that 'verify' compares.",
-                                        MigrateCommand::record)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("FILE", "the JSON file to create or replace")
-                                .about("Allocates one timestamp and one id.")
-                                .example("pdctl migrate record before.json"))
-                .with(verifyNode())
-                .with(
-                        CommandNode.command(
-                                        "leader",
-                                        "Prints the confirmed Raft leader, for the"
-                                                + " script from 'plan'.",
-                                        MigrateCommand::leader)
-                                .needsCluster()
-                                .schema(Leader.class)
-                                .hidden())
-                .with(saveRegionsNode())
+        CommandNode group =
+                CommandNode.group("migrate", "Moves a cluster from pd-server to pd-node, and back.")
+                        .about(
+                                "Start with 'check'. The script from 'plan' makes the move, and runs"
+                                        + " 'check', 'record' and 'verify' itself.")
+                        .with(checkNode())
+                        .with(planNode());
+        group.subcommand(
+                        "record", "Saves the state that 'verify' compares.", MigrateCommand::record)
+                .writes()
+                .argument("FILE", "the JSON file to create or replace")
+                .about("Allocates one timestamp and one id.")
+                .example("pdctl migrate record before.json");
+        group.with(verifyNode());
+        group.subcommand(
+                        "leader",
+                        "Prints the confirmed Raft leader, for the" + " script from 'plan'.",
+                        MigrateCommand::leader)
+                .needsCluster()
+                .schema(Leader.class)
+                .hidden();
+        return group.with(saveRegionsNode())
                 .with(loadRegionsNode())
                 .with(checkDiscardNode())
                 .with(setPrioritiesNode())
@@ -109,8 +104,7 @@ public final class MigrateCommand {
                         "load-regions",
                         "Sends saved regions to the leader, for the script from 'plan'.",
                         call -> RegionTransfer.load(call, waitNanos(call)))
-                .needsCluster()
-                .schema(Success.class)
+                .writes()
                 .argument("FILE", "the file from 'migrate save-regions'")
                 .option("--wait", "DURATION", "how long to wait for a leader and for the routes")
                 .about("Exits with 9 if the cluster serves, but some of the routes are missing.")
@@ -141,8 +135,7 @@ public final class MigrateCommand {
                                             setPriorities(call);
                                             return null;
                                         }))
-                .needsCluster()
-                .schema(Success.class)
+                .writes()
                 .option("--wait", "DURATION", "how long to repeat while the leader changes")
                 .argument("FILE", "the file from 'migrate record'")
                 .varargs("NAME", "the members to leave out")

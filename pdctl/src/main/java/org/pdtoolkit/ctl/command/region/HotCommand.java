@@ -29,36 +29,25 @@ public final class HotCommand {
     private HotCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("hot", "Shows hot regions and store load.")
-                .with(
-                        regions("write", "Shows the hot write regions.")
-                                .example("pdctl hot write", "pdctl hot write 1 2"))
-                .with(HotMapCommand.node())
-                .with(regions("read", "Shows the hot read regions.").example("pdctl hot read"))
-                .with(
-                        CommandNode.command(
-                                        "store",
-                                        "Shows the read and write rates of each store.",
-                                        HotCommand::stores)
-                                .collected()
-                                .example("pdctl hot store"))
-                .with(
-                        CommandNode.command(
-                                        "buckets",
-                                        "Shows the hot buckets within regions.",
-                                        call ->
-                                                ApiCommands.show(
-                                                        call,
-                                                        GET,
-                                                        HotApi.BUCKETS.query(
-                                                                filter(
-                                                                        call,
-                                                                        "region_id",
-                                                                        "region id"))))
-                                .collected()
-                                .varargs("REGION...", "only these regions")
-                                .example("pdctl hot buckets 2"))
-                .with(HotHistoryCommand.node());
+        CommandNode group = CommandNode.group("hot", "Shows hot regions and store load.");
+        regions(group, "write").example("pdctl hot write", "pdctl hot write 1 2");
+        group.with(HotMapCommand.node());
+        regions(group, "read").example("pdctl hot read");
+        group.subcommand(
+                        "store",
+                        "Shows the read and write rates of each store.",
+                        HotCommand::stores)
+                .collected()
+                .example("pdctl hot store");
+        group.subcommand("buckets", "Shows the hot buckets within regions.", HotCommand::buckets)
+                .collected()
+                .varargs("REGION...", "only these regions")
+                .example("pdctl hot buckets 2");
+        return group.with(HotHistoryCommand.node());
+    }
+
+    private static void buckets(Invocation call) {
+        ApiCommands.show(call, GET, HotApi.BUCKETS.query(filter(call, "region_id", "region id")));
     }
 
     private static void stores(Invocation call) {
@@ -66,10 +55,10 @@ public final class HotCommand {
                 call, "get the store load", HotApi.STORES, HotspotTables::fromMetricToStore);
     }
 
-    private static CommandNode regions(String name, String summary) {
-        return TableOption.addTo(
-                        CommandNode.command(name, summary, call -> showRegions(call, name))
-                                .collected())
+    private static CommandNode regions(CommandNode hot, String name) {
+        String summary = "Shows the hot " + name + " regions.";
+        return TableOption.addTo(hot.subcommand(name, summary, call -> showRegions(call, name)))
+                .collected()
                 .varargs("STORE...", "only these stores")
                 .option(
                         ListOptions.LIMIT,

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -36,6 +37,9 @@ import org.pdtoolkit.schedule.region.Region;
 public final class RegionCommand {
 
     private static final String EXAMPLE = "pdctl region 2";
+    private static final String NO_FORWARD = "--no-forward";
+    private static final String NO_FORWARD_HELP =
+            "let a follower respond instead of forwarding to the leader";
     private static final int SCAN = 1_024;
     private static final int TOP_DEFAULT = 16;
     private static final int LIST_BYTES_MAX = 16 << 20;
@@ -49,62 +53,49 @@ public final class RegionCommand {
 
     public static CommandNode node() {
         CommandNode node =
-                RegionListing.addFlags(
-                                listing(
-                                        CommandNode.command(
-                                                        "region",
-                                                        "Shows one region, or filters"
-                                                                + " and sorts all.",
-                                                        RegionCommand::show)
-                                                .readsBundle()))
-                        .about(
-                                "A region must pass all filters, and match one value"
-                                        + " of each comma-separated"
-                                        + " list. A row is the region's last"
-                                        + " heartbeat; on a terminal it also shows"
-                                        + " silent stores and a lost quorum. EPOCH is"
-                                        + " version.conf_ver, which"
-                                        + " splits and peer changes raise.")
-                        .optional("ID", "the region id; default: all regions", List.of())
-                        .example(
-                                "pdctl region --store 1 --sort write --limit 3 --wide",
-                                EXAMPLE,
-                                "pdctl region --table shop.orders --check no-quorum")
-                        .with(key())
-                        .with(keys())
-                        .with(
-                                listing(
-                                                CommandNode.command(
-                                                                "scan",
-                                                                "Lists all regions, page by page.",
-                                                                RegionCommand::scan)
-                                                        .readsBundle())
-                                        .example("pdctl region scan"))
-                        .with(check())
-                        .with(
-                                withNoForward(
-                                                CommandNode.command(
-                                                                "sibling",
-                                                                "Shows the regions adjacent"
-                                                                        + " to a region.",
-                                                                RegionCommand::sibling)
-                                                        .readsBundle())
-                                        .argument("ID", "the region id")
-                                        .example("pdctl region sibling 2"))
-                        .with(store())
-                        .with(RegionsOfKeyspace.node())
-                        .with(TiflashKeys.node())
-                        .with(RegionMapCommand.node())
-                        .with(RegionHistoryCommand.node())
-                        .with(
-                                withNoForward(
-                                                CommandNode.command(
-                                                                "range-holes",
-                                                                "Lists the key ranges that no"
-                                                                        + " region covers.",
-                                                                RegionCommand::holes)
-                                                        .collected())
-                                        .example("pdctl region range-holes"));
+                CommandNode.command(
+                        "region",
+                        "Shows one region, or filters and sorts all.",
+                        RegionCommand::show);
+        RegionListing.addFlags(listing(node))
+                .about(
+                        "A region must pass all filters, and match one value"
+                                + " of each comma-separated"
+                                + " list. A row is the region's last"
+                                + " heartbeat; on a terminal it also shows"
+                                + " silent stores and a lost quorum. EPOCH is"
+                                + " version.conf_ver, which"
+                                + " splits and peer changes raise.")
+                .optional("ID", "the region id; default: all regions", List.of())
+                .example(
+                        "pdctl region --store 1 --sort write --limit 3 --wide",
+                        EXAMPLE,
+                        "pdctl region --table shop.orders --check no-quorum")
+                .with(key())
+                .with(keys());
+        listing(node.subcommand("scan", "Lists all regions, page by page.", RegionCommand::scan))
+                .example("pdctl region scan");
+        node.with(check());
+        node.subcommand(
+                        "sibling",
+                        "Shows the regions adjacent to a region.",
+                        RegionCommand::sibling)
+                .readsBundle()
+                .flag(NO_FORWARD, NO_FORWARD_HELP)
+                .argument("ID", "the region id")
+                .example("pdctl region sibling 2");
+        node.with(store())
+                .with(RegionsOfKeyspace.node())
+                .with(TiflashKeys.node())
+                .with(RegionMapCommand.node())
+                .with(RegionHistoryCommand.node());
+        node.subcommand(
+                        "range-holes",
+                        "Lists the key ranges that no region covers.",
+                        RegionCommand::holes)
+                .collected()
+                .flag(NO_FORWARD, NO_FORWARD_HELP)
+                .example("pdctl region range-holes");
         flowTop(node, "topread", "Lists the regions with the most reads.", "read");
         flowTop(node, "topwrite", "Lists the regions with the most writes.", "write");
         top(node, "topconfver", "Lists the regions with the highest conf_ver.", "confver");
@@ -116,16 +107,15 @@ public final class RegionCommand {
     }
 
     static CommandNode withNoForward(CommandNode node) {
-        return node.flag(
-                "--no-forward", "let a follower respond instead of forwarding to the leader");
+        return node.flag(NO_FORWARD, NO_FORWARD_HELP);
     }
 
     private static CommandNode listing(CommandNode node) {
-        return TableOption.addTo(withNoForward(node));
+        return TableOption.addTo(withNoForward(node)).readsBundle();
     }
 
     static Response get(Invocation call, Route<?> path) {
-        return call.flag("--no-forward")
+        return call.flag(NO_FORWARD)
                 ? call.client().callLocal("get the regions", path)
                 : call.client().call("get the regions", path);
     }
@@ -153,7 +143,7 @@ public final class RegionCommand {
         if (call.isTableForPeople()) {
             List<Region> regions =
                     RegionScan.list(body).stream().filter(one -> one.id() != 0).toList();
-            long total = new RegionLists(call.failFastClient(), call.flag("--no-forward")).count();
+            long total = new RegionLists(call.failFastClient(), call.flag(NO_FORWARD)).count();
             call.session()
                     .console()
                     .note(RegionPrinter.summary(regions.size(), total) + ending.apply(regions));
@@ -214,25 +204,21 @@ public final class RegionCommand {
      */
     private static String shortList(Invocation call) {
         byte[][] body = new byte[1][];
-        new RegionLists(call.client(), call.flag("--no-forward"))
+        new RegionLists(call.client(), call.flag(NO_FORWARD))
                 .body(RegionApi.REGIONS, in -> body[0] = in.readNBytes(LIST_BYTES_MAX));
         return body[0].length == LIST_BYTES_MAX
                 ? null
                 : new String(body[0], StandardCharsets.UTF_8);
     }
 
-    private static CommandNode format(CommandNode node) {
-        return node.option("--format", "FORMAT", "key format: hex (default), raw, encode or table");
+    private static CommandNode keyed(String name, String summary, Action action) {
+        return withNoForward(CommandNode.command(name, summary, action))
+                .readsBundle()
+                .option("--format", "FORMAT", "key format: hex (default), raw, encode or table");
     }
 
     private static CommandNode key() {
-        return format(
-                        withNoForward(
-                                CommandNode.command(
-                                                "key",
-                                                "Shows the region that contains a key.",
-                                                RegionCommand::byKey)
-                                        .readsBundle()))
+        return keyed("key", "Shows the region that contains a key.", RegionCommand::byKey)
                 .argument("KEY", "the key in hex or by name, unless --format is given")
                 .example(
                         "pdctl region key 7480000000000000FF2D",
@@ -264,13 +250,7 @@ public final class RegionCommand {
     }
 
     private static CommandNode keys() {
-        return format(
-                        withNoForward(
-                                CommandNode.command(
-                                                "keys",
-                                                "Lists the regions in a key range.",
-                                                RegionCommand::byKeys)
-                                        .readsBundle()))
+        return keyed("keys", "Lists the regions in a key range.", RegionCommand::byKeys)
                 .argument("START", "the start key")
                 .optional("END", "the end key (exclusive)", List.of())
                 .optional("LIMIT", "maximum number of regions, default 16; -1 for all", List.of())
@@ -344,10 +324,9 @@ public final class RegionCommand {
     private static CommandNode check() {
         return listing(
                         CommandNode.command(
-                                        "check",
-                                        "Lists the regions that fail a given check.",
-                                        RegionCommand::checked)
-                                .readsBundle())
+                                "check",
+                                "Lists the regions that fail a given check.",
+                                RegionCommand::checked))
                 .argument("PROBLEM", "one of the checks above", CHECKS)
                 .about(
                         "miss-peer, extra-peer: fewer or more peers than the rules ask for."
@@ -426,10 +405,9 @@ public final class RegionCommand {
     private static CommandNode store() {
         return listing(
                         CommandNode.command(
-                                        "store",
-                                        "Lists the regions with a peer on a store.",
-                                        RegionCommand::onStore)
-                                .readsBundle())
+                                "store",
+                                "Lists the regions with a peer on a store.",
+                                RegionCommand::onStore))
                 .argument("ID", "the store id", CompletionSource.STORES)
                 .option("--type", "TYPE", "peer type: all, leader, learner or pending")
                 .example("pdctl region store 1 --type leader");
@@ -491,15 +469,9 @@ public final class RegionCommand {
     }
 
     private static void top(CommandNode parent, String name, String summary, String route) {
-        parent.with(
-                listing(
-                                CommandNode.command(
-                                                name,
-                                                summary,
-                                                call -> showTop(call, route, call.arguments()))
-                                        .readsBundle())
-                        .optional("LIMIT", "number of regions, default 16", List.of())
-                        .example("pdctl region " + name + " 10"));
+        listing(parent.subcommand(name, summary, call -> showTop(call, route, call.arguments())))
+                .optional("LIMIT", "number of regions, default 16", List.of())
+                .example("pdctl region " + name + " 10");
     }
 
     private static void showTop(Invocation call, String route, List<String> words) {
@@ -516,29 +488,16 @@ public final class RegionCommand {
     }
 
     private static void flowTop(CommandNode parent, String name, String summary, String route) {
-        parent.with(
-                listing(
-                                CommandNode.command(
-                                                name,
-                                                summary,
-                                                call -> {
-                                                    List<String> words = call.arguments();
-                                                    boolean named =
-                                                            !words.isEmpty()
-                                                                    && FLOWS.contains(words.get(0));
-                                                    String by =
-                                                            named && words.get(0).equals("query")
-                                                                    ? "query"
-                                                                    : "flow";
-                                                    List<String> rest =
-                                                            named
-                                                                    ? words.subList(1, words.size())
-                                                                    : words;
-                                                    showTop(call, route + by, rest);
-                                                })
-                                        .readsBundle())
-                        .optional("BY", "byte (default) or query", FLOWS)
-                        .optional("LIMIT", "number of regions, default 16", List.of())
-                        .example("pdctl region " + name + " query 10"));
+        listing(parent.subcommand(name, summary, call -> showFlowTop(call, route)))
+                .optional("BY", "byte (default) or query", FLOWS)
+                .optional("LIMIT", "number of regions, default 16", List.of())
+                .example("pdctl region " + name + " query 10");
+    }
+
+    private static void showFlowTop(Invocation call, String route) {
+        List<String> words = call.arguments();
+        boolean named = !words.isEmpty() && FLOWS.contains(words.get(0));
+        String by = named && words.get(0).equals("query") ? "query" : "flow";
+        showTop(call, route + by, named ? words.subList(1, words.size()) : words);
     }
 }

@@ -23,31 +23,31 @@ public final class ExplainCommand {
     private ExplainCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group(
-                        "explain", "Explains who leads, and how a region or store is scheduled.")
-                .with(
-                        CommandNode.command(
-                                        "region",
-                                        "Shows each checker's decision for a region.",
-                                        call -> explain(call, "region"))
-                                .needsCluster()
-                                .schema(SchedulingApi.Finding[].class)
-                                .argument("ID", "the region id")
-                                .example("pdctl explain region 2"))
-                .with(
-                        CommandNode.command(
-                                        "store",
-                                        "Shows whether leaders and peers can move to or"
-                                                + " from a store.",
-                                        call -> explain(call, "store"))
-                                .readsBundle()
-                                .schema(SchedulingApi.Finding[].class)
-                                .about(
-                                        "For an Offline store, also shows what is left"
-                                                + " to drain and why it does not move.")
-                                .argument("ID", "the store id", CompletionSource.STORES)
-                                .example("pdctl explain store 1"))
-                .about("Regions and stores need pd-node; pd-server does not explain them.");
+        CommandNode group =
+                CommandNode.group(
+                                "explain",
+                                "Explains who leads, and how a region or store is scheduled.")
+                        .about("Regions and stores need pd-node; pd-server does not explain them.");
+        group.subcommand(
+                        "region",
+                        "Shows each checker's decision for a region.",
+                        call -> explain(call, "region"))
+                .needsCluster()
+                .schema(SchedulingApi.Finding[].class)
+                .argument("ID", "the region id")
+                .example("pdctl explain region 2");
+        group.subcommand(
+                        "store",
+                        "Shows whether leaders and peers can move to or" + " from a store.",
+                        call -> explain(call, "store"))
+                .readsBundle()
+                .schema(SchedulingApi.Finding[].class)
+                .about(
+                        "For an Offline store, also shows what is left"
+                                + " to drain and why it does not move.")
+                .argument("ID", "the store id", CompletionSource.STORES)
+                .example("pdctl explain store 1");
+        return group;
     }
 
     private static void explain(Invocation call, String what) {

@@ -35,35 +35,19 @@ public final class OperatorCommand {
     private OperatorCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("operator", "Lists, adds and cancels operators.")
-                .with(
-                        CommandNode.command(
-                                        "show",
-                                        "Lists the running operators.",
-                                        OperatorCommand::show)
-                                .collected()
-                                .optional("KIND", "only operators of this kind", KINDS)
-                                .example("pdctl operator show"))
-                .with(
-                        CommandNode.command(
-                                        "check",
-                                        "Shows the latest operator of a region.",
-                                        OperatorCommand::check)
-                                .readsBundle()
-                                .optional(
-                                        "REGION",
-                                        "the region id; default: all running operators",
-                                        List.of())
-                                .example("pdctl operator check 2"))
-                .with(
-                        CommandNode.command(
-                                        "remove",
-                                        "Cancels the operator of a region.",
-                                        OperatorCommand::remove)
-                                .argument("REGION", "the region id")
-                                .example("pdctl operator remove 2"))
-                .with(OperatorHistoryCommand.node())
-                .with(add());
+        CommandNode group = CommandNode.group("operator", "Lists, adds and cancels operators.");
+        group.subcommand("show", "Lists the running operators.", OperatorCommand::show)
+                .collected()
+                .optional("KIND", "only operators of this kind", KINDS)
+                .example("pdctl operator show");
+        group.subcommand("check", "Shows the latest operator of a region.", OperatorCommand::check)
+                .readsBundle()
+                .optional("REGION", "the region id; default: all running operators", List.of())
+                .example("pdctl operator check 2");
+        group.subcommand("remove", "Cancels the operator of a region.", OperatorCommand::remove)
+                .argument("REGION", "the region id")
+                .example("pdctl operator remove 2");
+        return group.with(OperatorHistoryCommand.node()).with(add());
     }
 
     private static void show(Invocation call) {
@@ -105,70 +89,60 @@ public final class OperatorCommand {
     }
 
     private static CommandNode add() {
-        return CommandNode.group("add", "Adds an operator for a region.")
-                .with(
-                        regionStoreCommand(
-                                        "transfer-leader",
-                                        "Transfers a region's leader to a store.",
-                                        "to_store_id")
-                                .example("pdctl operator add transfer-leader 2 3"))
-                .with(transferRegion())
-                .with(
-                        CommandNode.command(
+        CommandNode group = CommandNode.group("add", "Adds an operator for a region.");
+        regionAndStore(
+                        group,
+                        "transfer-leader",
+                        "Transfers a region's leader to a store.",
+                        "to_store_id")
+                .example("pdctl operator add transfer-leader 2 3");
+        group.with(transferRegion());
+        group.subcommand(
+                        "transfer-peer",
+                        "Moves a peer from one store to another.",
+                        call ->
+                                post(
+                                        call,
                                         "transfer-peer",
-                                        "Moves a peer from one store to another.",
-                                        call ->
-                                                post(
-                                                        call,
-                                                        "transfer-peer",
-                                                        "region_id",
-                                                        "from_store_id",
-                                                        "to_store_id"))
-                                .argument("REGION", "the region id")
-                                .argument(
-                                        "FROM",
-                                        "the source store, which has a peer of the region",
-                                        CompletionSource.STORES)
-                                .argument(
-                                        "TO",
-                                        "the target store, which has no peer of the region",
-                                        CompletionSource.STORES)
-                                .example("pdctl operator add transfer-peer 2 1 4"))
-                .with(
-                        regionStoreCommand("add-peer", "Adds a peer on a store.", "store_id")
-                                .example("pdctl operator add add-peer 2 4"))
-                .with(
-                        regionStoreCommand("add-learner", "Adds a learner on a store.", "store_id")
-                                .example("pdctl operator add add-learner 2 4"))
-                .with(
-                        regionStoreCommand(
-                                        "remove-peer", "Removes the peer on a store.", "store_id")
-                                .example("pdctl operator add remove-peer 2 4"))
-                .with(
-                        CommandNode.command(
-                                        "merge-region",
-                                        "Merges a region into its neighbour.",
-                                        call ->
-                                                post(
-                                                        call,
-                                                        "merge-region",
-                                                        "source_region_id",
-                                                        "target_region_id"))
-                                .argument("SOURCE", "the region to merge, which ceases to exist")
-                                .argument("TARGET", "the adjacent region to merge into")
-                                .example("pdctl operator add merge-region 2 4"))
-                .with(split())
-                .with(
-                        CommandNode.command(
-                                        "scatter-region",
-                                        "Scatters a region's peers across the stores.",
-                                        call -> post(call, "scatter-region", "region_id"))
-                                .argument("REGION", "the region id")
-                                .example("pdctl operator add scatter-region 2"));
+                                        "region_id",
+                                        "from_store_id",
+                                        "to_store_id"))
+                .argument("REGION", "the region id")
+                .argument(
+                        "FROM",
+                        "the source store, which has a peer of the region",
+                        CompletionSource.STORES)
+                .argument(
+                        "TO",
+                        "the target store, which has no peer of the region",
+                        CompletionSource.STORES)
+                .example("pdctl operator add transfer-peer 2 1 4");
+        regionAndStore(group, "add-peer", "Adds a peer on a store.", "store_id")
+                .example("pdctl operator add add-peer 2 4");
+        regionAndStore(group, "add-learner", "Adds a learner on a store.", "store_id")
+                .example("pdctl operator add add-learner 2 4");
+        regionAndStore(group, "remove-peer", "Removes the peer on a store.", "store_id")
+                .example("pdctl operator add remove-peer 2 4");
+        group.subcommand(
+                        "merge-region",
+                        "Merges a region into its neighbour.",
+                        call -> post(call, "merge-region", "source_region_id", "target_region_id"))
+                .argument("SOURCE", "the region to merge, which ceases to exist")
+                .argument("TARGET", "the adjacent region to merge into")
+                .example("pdctl operator add merge-region 2 4");
+        group.with(split());
+        group.subcommand(
+                        "scatter-region",
+                        "Scatters a region's peers across the stores.",
+                        call -> post(call, "scatter-region", "region_id"))
+                .argument("REGION", "the region id")
+                .example("pdctl operator add scatter-region 2");
+        return group;
     }
 
-    private static CommandNode regionStoreCommand(String name, String summary, String storeField) {
-        return CommandNode.command(name, summary, call -> post(call, name, "region_id", storeField))
+    private static CommandNode regionAndStore(
+            CommandNode add, String name, String summary, String storeField) {
+        return add.subcommand(name, summary, call -> post(call, name, "region_id", storeField))
                 .argument("REGION", "the region id")
                 .argument("STORE", "the store id", CompletionSource.STORES);
     }

@@ -41,10 +41,9 @@ final class RangeSchedulers {
     }
 
     private static CommandNode scatter(String name, Action action) {
-        return format(
-                        range(
-                                CommandNode.command(
-                                        name, "Scatters the regions of a key range.", action)))
+        CommandNode command =
+                CommandNode.command(name, "Scatters the regions of a key range.", action);
+        return format(range(command))
                 .argument("NAME", "a name for the range")
                 .example("pdctl scheduler add " + name + " --format raw a m first");
     }
@@ -56,25 +55,19 @@ final class RangeSchedulers {
     }
 
     private static CommandNode balance() {
-        return format(
-                        range(
-                                CommandNode.command(
-                                                BALANCE,
-                                                "Balances a key range across the stores.",
-                                                RangeSchedulers::addBalance)
-                                        .argument(
-                                                "ENGINE",
-                                                "tikv or tiflash",
-                                                List.of("tikv", "tiflash"))
-                                        .argument(
-                                                "RULE",
-                                                "what to balance: leader-scatter,"
-                                                        + " peer-scatter or learner-scatter",
-                                                List.of(
-                                                        "leader-scatter",
-                                                        "peer-scatter",
-                                                        "learner-scatter"))
-                                        .argument("ALIAS", "a name for the range")))
+        CommandNode command =
+                CommandNode.command(
+                                BALANCE,
+                                "Balances a key range across the stores.",
+                                RangeSchedulers::addBalance)
+                        .argument("ENGINE", "tikv or tiflash", List.of("tikv", "tiflash"))
+                        .argument(
+                                "RULE",
+                                "what to balance: leader-scatter,"
+                                        + " peer-scatter or learner-scatter",
+                                List.of("leader-scatter", "peer-scatter", "learner-scatter"))
+                        .argument("ALIAS", "a name for the range");
+        return format(range(command))
                 .example(
                         "pdctl scheduler add "
                                 + BALANCE

@@ -76,55 +76,37 @@ public final class SchedulerCommand {
     private SchedulerCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("scheduler", "Lists, adds, removes and configures schedulers.")
-                .with(
-                        CommandNode.command("show", "Lists the schedulers.", SchedulerCommand::show)
-                                .collected("--status paused", "--status disabled")
-                                .option(
-                                        "--status",
-                                        "STATUS",
-                                        "filter by status: paused or disabled")
-                                .flag(
-                                        "-t",
-                                        "--timestamp",
-                                        "with --status: show the pause and resume times")
-                                .example(
-                                        "pdctl scheduler show",
-                                        "pdctl scheduler show --status paused"))
-                .with(add())
-                .with(
-                        CommandNode.command(
-                                        "remove", "Removes a scheduler.", SchedulerCommand::remove)
-                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
-                                .example("pdctl scheduler remove " + EVICT))
-                .with(
-                        CommandNode.command("pause", "Pauses a scheduler.", SchedulerCommand::pause)
-                                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
-                                .argument(
-                                        "DURATION",
-                                        "seconds, or a duration such as 10m",
-                                        List.of("10m", "1h"))
-                                .example(
-                                        "pdctl scheduler pause balance-leader-scheduler 10m",
-                                        "pdctl scheduler pause all 600"))
-                .with(
-                        CommandNode.command(
-                                        "resume",
-                                        "Resumes a paused scheduler.",
-                                        call -> delay(call, "0"))
-                                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
-                                .example(
-                                        "pdctl scheduler resume balance-leader-scheduler",
-                                        "pdctl scheduler resume all"))
-                .with(config())
-                .with(
-                        CommandNode.command(
-                                        "describe",
-                                        "Shows a scheduler's status, including why it is idle.",
-                                        SchedulerCommand::describe)
-                                .readsBundle()
-                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
-                                .example("pdctl scheduler describe balance-region-scheduler"));
+        CommandNode group =
+                CommandNode.group("scheduler", "Lists, adds, removes and configures schedulers.");
+        group.subcommand("show", "Lists the schedulers.", SchedulerCommand::show)
+                .collected("--status paused", "--status disabled")
+                .option("--status", "STATUS", "filter by status: paused or disabled")
+                .flag("-t", "--timestamp", "with --status: show the pause and resume times")
+                .example("pdctl scheduler show", "pdctl scheduler show --status paused");
+        group.with(add());
+        group.subcommand("remove", "Removes a scheduler.", SchedulerCommand::remove)
+                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
+                .example("pdctl scheduler remove " + EVICT);
+        group.subcommand("pause", "Pauses a scheduler.", SchedulerCommand::pause)
+                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
+                .argument("DURATION", "seconds, or a duration such as 10m", List.of("10m", "1h"))
+                .example(
+                        "pdctl scheduler pause balance-leader-scheduler 10m",
+                        "pdctl scheduler pause all 600");
+        group.subcommand("resume", "Resumes a paused scheduler.", call -> delay(call, "0"))
+                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
+                .example(
+                        "pdctl scheduler resume balance-leader-scheduler",
+                        "pdctl scheduler resume all");
+        group.with(config());
+        group.subcommand(
+                        "describe",
+                        "Shows a scheduler's status, including why it is idle.",
+                        SchedulerCommand::describe)
+                .readsBundle()
+                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
+                .example("pdctl scheduler describe balance-region-scheduler");
+        return group;
     }
 
     private static void show(Invocation call) {
@@ -155,34 +137,25 @@ public final class SchedulerCommand {
     private static CommandNode add() {
         CommandNode add = CommandNode.group("add", "Adds a scheduler.");
         PLAIN.forEach((name, summary) ->
-                add.with(
-                        CommandNode.command(
-                                        name, summary, call -> create(call, Map.of("name", name)))
-                                .example("pdctl scheduler add " + name)));
+                add.subcommand(name, summary, call -> create(call, Map.of("name", name)))
+                        .example("pdctl scheduler add " + name));
         RangeSchedulers.addTo(add);
-        return add.with(forStore(EVICT, "Evicts all leaders from a store."))
-                .with(forStore(GRANT, "Transfers leaders to a store."))
-                .with(
-                        CommandNode.command(
-                                        "shuffle-hot-region-scheduler",
-                                        "Moves hot regions at random, for testing.",
-                                        SchedulerCommand::addShuffleHot)
-                                .optional(
-                                        "LIMIT",
-                                        "maximum concurrent operators, default 1",
-                                        List.of())
-                                .example("pdctl scheduler add shuffle-hot-region-scheduler 2"))
-                .with(
-                        CommandNode.command(
-                                        GRANT_HOT,
-                                        "Keeps hot regions on the given stores.",
-                                        SchedulerCommand::addGrantHot)
-                                .argument(
-                                        "LEADER",
-                                        "the store for the leaders",
-                                        CompletionSource.STORES)
-                                .argument("PEERS", "the stores for the peers, comma-separated")
-                                .example("pdctl scheduler add grant-hot-region-scheduler 1 2,3"));
+        add.with(forStore(EVICT, "Evicts all leaders from a store."))
+                .with(forStore(GRANT, "Transfers leaders to a store."));
+        add.subcommand(
+                        "shuffle-hot-region-scheduler",
+                        "Moves hot regions at random, for testing.",
+                        SchedulerCommand::addShuffleHot)
+                .optional("LIMIT", "maximum concurrent operators, default 1", List.of())
+                .example("pdctl scheduler add shuffle-hot-region-scheduler 2");
+        add.subcommand(
+                        GRANT_HOT,
+                        "Keeps hot regions on the given stores.",
+                        SchedulerCommand::addGrantHot)
+                .argument("LEADER", "the store for the leaders", CompletionSource.STORES)
+                .argument("PEERS", "the stores for the peers, comma-separated")
+                .example("pdctl scheduler add grant-hot-region-scheduler 1 2,3");
+        return add;
     }
 
     static void create(Invocation call, Map<String, ?> body) {

@@ -26,35 +26,33 @@ public final class SnapshotCommand {
     private SnapshotCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("snapshot", "Backs up the cluster.")
+        CommandNode group =
+                CommandNode.group("snapshot", "Backs up the cluster.")
+                        .about(
+                                "To inspect or restore a snapshot, use 'pd-node snapshot'. It also"
+                                        + " reads the snapshots of pd-server.");
+        group.subcommand(
+                        "save",
+                        "Saves a snapshot of the replicated data to a file.",
+                        SnapshotCommand::save)
+                .needsCluster()
+                .schema(Saved.class)
+                .argument("FILE", "the file to create or replace", CompletionSource.FILES)
+                .flag(
+                        SnapshotSource.ALLOW_STALE,
+                        "without a quorum, save the newest data that is reachable")
+                .option(
+                        FencedLeader.OPTION,
+                        "TERM",
+                        "save from this term's leader, whose followers are stopped")
                 .about(
-                        "To inspect or restore a snapshot, use 'pd-node snapshot'. It also"
-                                + " reads the snapshots of pd-server.")
-                .with(
-                        CommandNode.command(
-                                        "save",
-                                        "Saves a snapshot of the replicated data to a file.",
-                                        SnapshotCommand::save)
-                                .needsCluster()
-                                .schema(Saved.class)
-                                .argument(
-                                        "FILE",
-                                        "the file to create or replace",
-                                        CompletionSource.FILES)
-                                .flag(
-                                        SnapshotSource.ALLOW_STALE,
-                                        "without a quorum, save the newest data that is reachable")
-                                .option(
-                                        FencedLeader.OPTION,
-                                        "TERM",
-                                        "save from this term's leader, whose followers are stopped")
-                                .about(
-                                        "The snapshot comes from the first given member"
-                                                + " that is up to date. FILE is replaced only"
-                                                + " after the checksum has been verified. It has"
-                                                + " mode 0600, because it contains password"
-                                                + " hashes.")
-                                .example(EXAMPLE));
+                        "The snapshot comes from the first given member"
+                                + " that is up to date. FILE is replaced only"
+                                + " after the checksum has been verified. It has"
+                                + " mode 0600, because it contains password"
+                                + " hashes.")
+                .example(EXAMPLE);
+        return group;
     }
 
     private static void save(Invocation call) {

@@ -30,44 +30,29 @@ public final class LabelCommand {
     private LabelCommand() {}
 
     public static CommandNode node() {
-        return ApiCommands.node(
-                        "label",
-                        "Lists the labels of all stores.",
-                        "get the labels",
-                        StoreApi.LABELS)
-                .collected()
-                .example("pdctl label")
-                .with(
-                        CommandNode.command(
-                                        "store",
-                                        "Lists the stores with a label.",
-                                        LabelCommand::stores)
-                                .readsBundle()
-                                .optional(
-                                        "KEY",
-                                        "a regular expression for the label key",
-                                        CompletionSource.LABELS)
-                                .optional(
-                                        "VALUE",
-                                        "a regular expression for the label value",
-                                        List.of())
-                                .example("pdctl label store zone z1"))
-                .with(
-                        CommandNode.command(
-                                        "isolation",
-                                        "Shows the label level that isolates each"
-                                                + " region's replicas.",
-                                        LabelCommand::isolation)
-                                .readsBundle()
-                                .schema(IsolationView.class)
-                                .optional(
-                                        "KEY",
-                                        "only regions isolated at this label",
-                                        CompletionSource.LABELS)
-                                .about(
-                                        "The levels are the keys in location-labels,"
-                                                + " highest level first.")
-                                .example("pdctl label isolation", "pdctl label isolation host"));
+        CommandNode command =
+                ApiCommands.node(
+                                "label",
+                                "Lists the labels of all stores.",
+                                "get the labels",
+                                StoreApi.LABELS)
+                        .collected()
+                        .example("pdctl label");
+        command.subcommand("store", "Lists the stores with a label.", LabelCommand::stores)
+                .readsBundle()
+                .optional("KEY", "a regular expression for the label key", CompletionSource.LABELS)
+                .optional("VALUE", "a regular expression for the label value", List.of())
+                .example("pdctl label store zone z1");
+        command.subcommand(
+                        "isolation",
+                        "Shows the label level that isolates each" + " region's replicas.",
+                        LabelCommand::isolation)
+                .readsBundle()
+                .schema(IsolationView.class)
+                .optional("KEY", "only regions isolated at this label", CompletionSource.LABELS)
+                .about("The levels are the keys in location-labels," + " highest level first.")
+                .example("pdctl label isolation", "pdctl label isolation host");
+        return command;
     }
 
     private static void stores(Invocation call) {

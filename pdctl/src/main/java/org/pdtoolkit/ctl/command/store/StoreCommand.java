@@ -40,50 +40,44 @@ public final class StoreCommand {
     private StoreCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command("store", "Shows one store, or all.", StoreCommand::show)
-                .collected()
-                .optional(
-                        "ID",
-                        "the store id; default: all except tombstones",
-                        CompletionSource.STORES)
-                .option("--state", "STATE", "only stores that are up, offline or tombstone")
-                .option(
-                        StoreSelection.LABEL,
-                        "KEY=VALUE",
-                        "only stores with these labels",
-                        CompletionSource.STORE_LABELS)
-                .option(
-                        "--sort",
-                        "BY",
-                        "leaders, regions, used or free; the largest first",
-                        StoreListing.ORDERS)
-                .example(EXAMPLE)
-                .with(
-                        CommandNode.command(
-                                        "check",
-                                        "Lists the stores in a given state.",
-                                        StoreCommand::check)
-                                .readsBundle()
-                                .argument(
-                                        "STATE",
-                                        "up, offline, tombstone, disconnected or down",
-                                        CHECKED)
-                                .example("pdctl store check down"))
-                .with(OkToStopCommand.node())
+        CommandNode command =
+                CommandNode.command("store", "Shows one store, or all.", StoreCommand::show)
+                        .collected()
+                        .optional(
+                                "ID",
+                                "the store id; default: all except tombstones",
+                                CompletionSource.STORES)
+                        .option("--state", "STATE", "only stores that are up, offline or tombstone")
+                        .option(
+                                StoreSelection.LABEL,
+                                "KEY=VALUE",
+                                "only stores with these labels",
+                                CompletionSource.STORE_LABELS)
+                        .option(
+                                "--sort",
+                                "BY",
+                                "leaders, regions, used or free; the largest first",
+                                StoreListing.ORDERS)
+                        .example(EXAMPLE);
+        command.subcommand("check", "Lists the stores in a given state.", StoreCommand::check)
+                .readsBundle()
+                .argument("STATE", "up, offline, tombstone, disconnected or down", CHECKED)
+                .example("pdctl store check down");
+        command.with(OkToStopCommand.node())
                 .with(delete())
                 .with(cancelDelete())
                 .with(label())
                 .with(weight())
                 .with(StoreMaintenanceCommand.node())
                 .with(StoreRestartCommand.node())
-                .with(StoreLimits.node())
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "remove-tombstone",
-                                                "Removes the records of tombstone stores.",
-                                                StoreCommand::removeTombstones))
-                                .example("pdctl store remove-tombstone"));
+                .with(StoreLimits.node());
+        command.subcommand(
+                        "remove-tombstone",
+                        "Removes the records of tombstone stores.",
+                        StoreCommand::removeTombstones)
+                .confirmable()
+                .example("pdctl store remove-tombstone");
+        return command;
     }
 
     private static void show(Invocation call) {
@@ -161,31 +155,29 @@ public final class StoreCommand {
     }
 
     private static CommandNode delete() {
-        return Confirmation.flag(
-                        CommandNode.command(
+        CommandNode command =
+                CommandNode.command(
                                 "delete",
                                 "Takes stores offline and drains them.",
-                                StoreCommand::deleteById))
-                .varargs("ID", "the store ids", CompletionSource.STORES)
-                .flag(
-                        "--destroyed",
-                        "the store is gone for good and silent for 20 s: free its"
-                                + " address now; irreversible")
-                .about(
-                        "The store's regions move to other stores, and it becomes a"
-                                + " tombstone when it is empty. Until then, 'pdctl store"
-                                + " cancel-delete' reverts the command.",
-                        "The confirmation and --dry-run show whether the drain can finish, the"
-                                + " data to copy, the time, and the disk usage afterwards.")
-                .example("pdctl store delete 4", "pdctl --dry-run store delete 1 4")
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                "addr",
-                                                "Deletes a store by address.",
-                                                StoreCommand::deleteByAddress))
-                                .argument("ADDRESS", "the store's host:port")
-                                .example("pdctl store delete addr 10.0.1.5:20160"));
+                                StoreCommand::deleteById)
+                        .confirmable()
+                        .varargs("ID", "the store ids", CompletionSource.STORES)
+                        .flag(
+                                "--destroyed",
+                                "the store is gone for good and silent for 20 s: free its"
+                                        + " address now; irreversible")
+                        .about(
+                                "The store's regions move to other stores, and it becomes a"
+                                        + " tombstone when it is empty. Until then, 'pdctl store"
+                                        + " cancel-delete' reverts the command.",
+                                "The confirmation and --dry-run show whether the drain can finish, the"
+                                        + " data to copy, the time, and the disk usage afterwards.")
+                        .example("pdctl store delete 4", "pdctl --dry-run store delete 1 4");
+        command.subcommand("addr", "Deletes a store by address.", StoreCommand::deleteByAddress)
+                .confirmable()
+                .argument("ADDRESS", "the store's host:port")
+                .example("pdctl store delete addr 10.0.1.5:20160");
+        return command;
     }
 
     private static void deleteById(Invocation call) {
@@ -228,19 +220,20 @@ public final class StoreCommand {
     }
 
     private static CommandNode cancelDelete() {
-        return CommandNode.command(
-                        "cancel-delete",
-                        "Cancels the deletion of an offline store.",
-                        StoreCommand::cancelById)
-                .optional("ID", "the id of an offline store", CompletionSource.STORES)
-                .example("pdctl store cancel-delete 4")
-                .with(
-                        CommandNode.command(
-                                        "addr",
-                                        "Cancels a store's deletion by address.",
-                                        StoreCommand::cancelByAddress)
-                                .argument("ADDRESS", "the store's host:port")
-                                .example("pdctl store cancel-delete addr 10.0.1.5:20160"));
+        CommandNode command =
+                CommandNode.command(
+                                "cancel-delete",
+                                "Cancels the deletion of an offline store.",
+                                StoreCommand::cancelById)
+                        .optional("ID", "the id of an offline store", CompletionSource.STORES)
+                        .example("pdctl store cancel-delete 4");
+        command.subcommand(
+                        "addr",
+                        "Cancels a store's deletion by address.",
+                        StoreCommand::cancelByAddress)
+                .argument("ADDRESS", "the store's host:port")
+                .example("pdctl store cancel-delete addr 10.0.1.5:20160");
+        return command;
     }
 
     private static void cancelById(Invocation call) {

@@ -21,7 +21,6 @@ import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
 import org.pdtoolkit.ctl.model.StoreStatus;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Durations;
 import org.pdtoolkit.ctl.text.Times;
@@ -60,8 +59,7 @@ final class StoreMaintenanceCommand {
                                 "begin",
                                 "Prepares stores for a stop.",
                                 StoreMaintenanceCommand::begin)
-                        .needsCluster()
-                        .schema(Success.class);
+                        .writes();
         MaintenanceSteps.addFlags(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .option(
@@ -86,8 +84,7 @@ final class StoreMaintenanceCommand {
         CommandNode node =
                 CommandNode.command(
                                 "end", "Returns stores to service.", StoreMaintenanceCommand::end)
-                        .needsCluster()
-                        .schema(Success.class);
+                        .writes();
         StoreSelection.addUnknownTiflashFlag(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")

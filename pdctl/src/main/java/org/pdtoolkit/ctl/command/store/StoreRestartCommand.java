@@ -50,7 +50,8 @@ final class StoreRestartCommand {
                         CompletionSource.LABELS)
                 .flag(RESUME, "continue the last restart after a failure");
         Poller.withWait(node, "maximum time for COMMAND or a wait, default 10m");
-        return Confirmation.flag(MaintenanceSteps.addFlags(node))
+        return MaintenanceSteps.addFlags(node)
+                .confirmable()
                 .about(
                         "Runs COMMAND for each given store, or for all, during a"
                                 + " maintenance, with STORE_ID, STORE_ADDRESS, STORE_HOST,"
