@@ -21,12 +21,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
  *
  * <p>Only the command's own addresses are contacted, and a match never lends a context's password.
  */
-public final class ContextMatcher {
-    private final ConfigFile config;
-
-    public ContextMatcher(ConfigFile config) {
-        this.config = config;
-    }
+public record ContextMatcher(ConfigFile config) {
 
     /**
      * Returns whether the cluster has a context with {@code confirm = "always"}. Assumes so if such

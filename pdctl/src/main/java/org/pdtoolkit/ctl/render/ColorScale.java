@@ -7,18 +7,12 @@ import java.util.HexFormat;
  * on dark and light backgrounds and for colour-blind users. Without colour, denser characters are
  * used instead.
  */
-public final class ColorScale {
+public record ColorScale(Colors paint) {
     // The xterm colour numbers from dark blue through green to yellow.
     private static final int[] COLOURS = {17, 18, 24, 30, 36, 72, 108, 150, 186, 228};
     private static final int MISSING = -2;
     private static final String SHADES = " ░▒▓█";
     private static final String LETTERS = ".:-=+*oO#@";
-
-    private final Colors paint;
-
-    public ColorScale(Colors paint) {
-        this.paint = paint;
-    }
 
     /**
      * Renders a row of cells.

@@ -6,19 +6,13 @@ import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Shows long output in the user's pager. */
-final class Pager {
+record Pager(Console console) {
     private static final String USUAL = "less";
 
     // The sh script that starts the pager; sh splits the pager command into words. The script exits
     // with 127 if the pager is not installed.
     private static final String RUN = "command -v ${0%% *} >/dev/null || exit 127; exec $0";
     private static final int NOT_FOUND = 127;
-
-    private final Console console;
-
-    Pager(Console console) {
-        this.console = console;
-    }
 
     /** Shows the text and waits for the pager to exit. Returns false if no pager is available. */
     boolean show(String text) {

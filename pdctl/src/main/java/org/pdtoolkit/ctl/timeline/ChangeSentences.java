@@ -20,19 +20,13 @@ import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.text.Times;
 
 /** Says in words what a successful audited request did, where a list of fields would not. */
-final class ChangeSentences {
+record ChangeSentences(Entry record) {
 
     private static final Pattern SETTING =
             Pattern.compile("\"(?:schedule\\.)?([\\w.-]+)\"\\s*:\\s*\"?([\\w.-]*)");
 
     private static final Pattern GROUP = Pattern.compile("gRPC (Add|Modify|Delete)ResourceGroup");
     private static final Pattern MAINTAINED = Pattern.compile("stores\\.(\\d+)\\.store_id");
-
-    private final Entry record;
-
-    ChangeSentences(Entry record) {
-        this.record = record;
-    }
 
     /** Returns a clause without its subject, or an empty string. */
     String sentence() {

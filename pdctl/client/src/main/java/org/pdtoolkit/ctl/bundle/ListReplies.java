@@ -23,12 +23,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
  * Computes the responses that are a part of a recorded list, such as one store. An item is selected
  * by its record, and returned with all the fields that were recorded.
  */
-final class ListReplies {
-    private final Recordings recordings;
-
-    ListReplies(Recordings recordings) {
-        this.recordings = recordings;
-    }
+record ListReplies(Recordings recordings) {
 
     /** Returns the recorded list that determines the response, or {@code null}. */
     Recording source(Query query) {

@@ -24,19 +24,11 @@ import org.pdtoolkit.api.RegionLine;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /** Computes the responses of PD's region endpoints from the region list of a bundle. */
-final class RegionReplies {
+record RegionReplies(RegionFiles regions, boolean redacted) {
     private static final int LIMIT_DEFAULT = 16;
     private static final int LIMIT_MAX = 10_240;
     private static final long KEYS_BOUND_MIN = 1_000;
     private static final int CHUNK_CHARS = 1 << 16;
-
-    private final RegionFiles regions;
-    private final boolean redacted;
-
-    RegionReplies(RegionFiles regions, boolean redacted) {
-        this.regions = regions;
-        this.redacted = redacted;
-    }
 
     /**
      * Returns the response, or {@code null} if the region list does not determine it.

@@ -23,17 +23,9 @@ import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.CertificateSummary;
 
 /** {@code certs}: lists the certificates of the members and their clients. */
-public final class CertsCommand implements TableView {
+public record CertsCommand(ClusterCertificates view, Instant now) implements TableView {
     private static final int ITEMS_SHOWN = 3;
     private static final int REFUSALS_SHOWN = 10;
-
-    private final ClusterCertificates view;
-    private final Instant now;
-
-    private CertsCommand(ClusterCertificates view, Instant now) {
-        this.view = view;
-        this.now = now;
-    }
 
     public static CommandNode node() {
         return CommandNode.command(

@@ -16,19 +16,9 @@ import org.pdtoolkit.schedule.scheduler.SchedulerValidator;
 import org.pdtoolkit.units.Located;
 
 /** Validates the schedulers in a settings file, and plans which to add, configure and remove. */
-final class SchedulerChanges {
+record SchedulerChanges(SettingsFile file, LiveSettings live, SettingsPlan plan) {
 
-    private final SettingsFile file;
-    private final LiveSettings live;
-    private final SettingsPlan plan;
-
-    SchedulerChanges(SettingsFile file, LiveSettings live, SettingsPlan plan) {
-        this.file = file;
-        this.live = live;
-        this.plan = plan;
-    }
-
-    void plan() {
+    void addSteps() {
         Located section = file.root().get(SettingsFile.SCHEDULERS);
         if (section == null) {
             return;

@@ -95,7 +95,7 @@ final class SettingsPlan {
         SettingChanges settings = new SettingChanges(file, live, this);
         StoreChanges stores = new StoreChanges(file, live, this, settings, otherCluster);
         new PlacementChanges(file, live, this, settings, stores).plan();
-        new SchedulerChanges(file, live, this).plan();
+        new SchedulerChanges(file, live, this).addSteps();
         MemberChanges.plan(file, live.members(), this, otherCluster);
         steps.sort(Comparator.comparing(Step::stage));
     }

@@ -22,7 +22,7 @@ import org.pdtoolkit.units.Secrets;
  * Sanitizes audit records. A request may hold anything, and its result may repeat it, so only
  * numbers and the strings of known fields are kept. The changes are parts of PD's own state.
  */
-final class AuditFilter {
+record AuditFilter(Sanitizer sanitizer) {
     private static final Set<String> KNOWN_STRINGS =
             Set.of(
                     "action",
@@ -54,12 +54,6 @@ final class AuditFilter {
 
     /** A label, whose value is sanitized like a field with the name of its key. */
     private record Label(@Added Object key) {}
-
-    private final Sanitizer sanitizer;
-
-    AuditFilter(Sanitizer sanitizer) {
-        this.sanitizer = sanitizer;
-    }
 
     /** Returns the sanitized copy of a record, as a {@link Json} value. */
     Object record(Object record) {

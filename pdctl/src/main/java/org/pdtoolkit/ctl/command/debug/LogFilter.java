@@ -12,7 +12,7 @@ import org.pdtoolkit.units.Secrets;
  * Sanitizes log lines. pd-node logs requests only in audit records. pd-server logs whole requests,
  * configurations and etcd values in many places, so only numbers and known fields are kept.
  */
-final class LogFilter {
+record LogFilter(Sanitizer sanitizer) {
     private static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"";
     private static final Pattern AUDIT = Pattern.compile("(?=\"audit: )" + QUOTED);
 
@@ -32,12 +32,6 @@ final class LogFilter {
             Pattern.compile("(.*[-_])?(key|value|data|service-info|request-info)");
     private static final Pattern GO_QUANTITY =
             Pattern.compile("true|false|-?(?:[\\d.]{1,20}+(?:[nµmu]?s|m|h)?){1,3}");
-
-    private final Sanitizer sanitizer;
-
-    LogFilter(Sanitizer sanitizer) {
-        this.sanitizer = sanitizer;
-    }
 
     /** Sanitizes a line that consists of the time, the level and the message. */
     String line(String line) {

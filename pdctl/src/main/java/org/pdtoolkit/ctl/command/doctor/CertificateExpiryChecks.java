@@ -12,19 +12,9 @@ import org.pdtoolkit.ctl.model.ClusterCertificates.Kind;
 import org.pdtoolkit.units.CertificateSummary;
 
 /** Checks the certificates that {@code pdctl certs} lists, and the members' TLS files. */
-final class CertificateExpiryChecks {
+record CertificateExpiryChecks(ClusterView cluster, Commands commands, CheckReport report) {
     static final String CHECK = "certificates";
     private static final int CLIENTS_NAMED = 3;
-
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
-    CertificateExpiryChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
 
     void run() {
         ClusterCertificates view = ClusterCertificates.read(cluster.connection(), cluster.states());

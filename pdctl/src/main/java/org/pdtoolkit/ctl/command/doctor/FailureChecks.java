@@ -14,7 +14,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.model.MemberStates;
 
 /** Checks each member for internal errors, invalid stored records and a failing log. */
-final class FailureChecks {
+record FailureChecks(ClusterView cluster, Commands commands, CheckReport report) {
 
     static final String ERRORS = "errors";
     private static final String RECORDS = "records";
@@ -32,16 +32,6 @@ final class FailureChecks {
 
     static final long LOG_BLOCKED_MILLIS_MAX = 5_000;
     private static final int RECORDS_SHOWN_MAX = 10;
-
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
-    FailureChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
 
     void run() {
         int before = report.size();

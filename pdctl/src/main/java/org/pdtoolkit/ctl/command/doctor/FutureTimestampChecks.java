@@ -14,7 +14,7 @@ import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 
 /** Fails for safe points and other stored timestamps that are ahead of the TSO. */
-final class FutureTimestampChecks {
+record FutureTimestampChecks(ClusterView cluster, Commands commands, CheckReport report) {
     /** Covers the time between the reads of the timestamps and of the safe points. */
     private static final Duration AHEAD_MAX = Duration.ofMinutes(1);
 
@@ -34,16 +34,6 @@ final class FutureTimestampChecks {
                     "the min resolved TS",
                     "external_timestamp",
                     "the external timestamp");
-
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
-    FutureTimestampChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
 
     /**
      * @param points the GC safe points by keyspace id, for a server that cannot list the values

@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.units.RegionHeap;
 
 /** Checks the certificates, disk latency, heap and swap of the reachable members. */
-final class HostChecks {
+record HostChecks(ClusterView cluster, Commands commands, CheckReport report) {
     private static final String CERTIFICATES = CertificateExpiryChecks.CHECK;
     private static final String DISK = "disk";
     private static final String CACHED_REGIONS = "pd_region_cache_regions";
@@ -30,16 +30,6 @@ final class HostChecks {
     static final double OUTLIERS = 5;
 
     private static final double MILLIS = 1_000;
-
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
-    HostChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.commands = commands;
-        this.cluster = cluster;
-        this.report = report;
-    }
 
     void run() {
         report.attempt(CERTIFICATES, this::plaintext);

@@ -6,18 +6,8 @@ import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.ctl.cli.CheckReport;
 
 /** Checks for the maintenance lock and the restore markers, which a failed tool leaves behind. */
-final class MarkerChecks {
+record MarkerChecks(ClusterView cluster, Commands commands, CheckReport report) {
     static final String CHECK = "maintenance";
-
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
-    MarkerChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
 
     void run() {
         for (AdminApi.Task task :

@@ -7,20 +7,10 @@ import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Words;
 
 /** Names the steps that remain after a restore or force-new-cluster, and what waits for them. */
-final class RecoveryChecks {
+record RecoveryChecks(ClusterView cluster, Commands commands, CheckReport report) {
     static final String CHECK = "recovery";
 
     private static final int KEYSPACES_SHOWN_MAX = 10;
-
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
-    RecoveryChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
 
     /**
      * Reports nothing once the GC hold has ended, because PD cannot tell when the steps are done.

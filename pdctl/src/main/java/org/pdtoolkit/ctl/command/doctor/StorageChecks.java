@@ -21,7 +21,7 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** Checks the members' alarms, storage quota and free disk space. */
-final class StorageChecks {
+record StorageChecks(ClusterView cluster, Commands commands, CheckReport report) {
     private static final String ALARMS = "alarms";
     private static final String QUOTA = "quota";
     private static final String DATA_DIR = "data-dir";
@@ -45,18 +45,8 @@ final class StorageChecks {
     private static final Pattern ALARM =
             Pattern.compile("(?:memberID:(\\d+) +)?(?:alarm:|ALARM )(NOSPACE|CORRUPT)");
 
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
     /** An active alarm. The member id is 0 if the member is not known. */
     private record Alarm(String type, String memberId) {}
-
-    StorageChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
 
     /** Reports the members with damaged storage. Call first, because that causes other findings. */
     void damage() {

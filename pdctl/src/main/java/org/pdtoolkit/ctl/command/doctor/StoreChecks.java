@@ -21,7 +21,8 @@ import org.pdtoolkit.schedule.store.StoreAssessment;
  * Checks the stores: registration, heartbeats, the GC hold, free space, and the progress of their
  * removal.
  */
-final class StoreChecks {
+record StoreChecks(
+        ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
     static final String STORES = "stores";
     private static final String GC = "gc";
     static final String SPACE = "space";
@@ -29,18 +30,6 @@ final class StoreChecks {
 
     /** More silent stores than this get one step together, instead of a command each. */
     private static final int DELETIONS_MAX = 5;
-
-    private final ClusterView cluster;
-    private final StoreLiveness stores;
-    private final Commands commands;
-    private final CheckReport report;
-
-    StoreChecks(ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.stores = stores;
-        this.commands = commands;
-        this.report = report;
-    }
 
     /**
      * Runs the checks.

@@ -12,17 +12,7 @@ import org.pdtoolkit.ctl.tidb.GcHolders;
  * etcd's cluster id, which both change. At its next start TiCDC takes a new id, and the old one
  * stops GC until it expires.
  */
-final class TicdcChecks {
-
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
-    TicdcChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
+record TicdcChecks(ClusterView cluster, Commands commands, CheckReport report) {
 
     void run(List<ServiceSafePoint> services) {
         List<String> ids =

@@ -17,7 +17,8 @@ import org.pdtoolkit.schedule.outage.FaultTolerance;
 import org.pdtoolkit.schedule.outage.FaultTolerance.Level;
 
 /** States the fault tolerance, and warns if the stores and their labels allow a better one. */
-final class ToleranceChecks {
+record ToleranceChecks(
+        ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
     static final String TOLERANCE = "tolerance";
     static final String LABELS = "labels";
 
@@ -26,19 +27,6 @@ final class ToleranceChecks {
 
     /** The pause before a second scan, because a split leaves a hole for a moment. */
     private static final long RECHECK_MILLIS = 1_500;
-
-    private final ClusterView cluster;
-    private final StoreLiveness stores;
-    private final Commands commands;
-    private final CheckReport report;
-
-    ToleranceChecks(
-            ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.stores = stores;
-        this.commands = commands;
-        this.report = report;
-    }
 
     void run(Consumer<String> progress) {
         FaultTolerance tolerance = new Outages(cluster.client()).onProgress(progress).tolerance();

@@ -36,7 +36,7 @@ import org.pdtoolkit.schedule.region.Region;
  * record, and a record with the key ranges that had a route. A record is a four-byte length and its
  * bytes.
  */
-final class RegionFile {
+record RegionFile(Path path) {
     private static final byte[] SIGNATURE = "pdctl regions 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int PAGE_REGIONS = 4_096;
 
@@ -48,12 +48,6 @@ final class RegionFile {
      * own. It would not compare a term of 0.
      */
     private static final int TERM = 1;
-
-    private final Path path;
-
-    RegionFile(Path path) {
-        this.path = path;
-    }
 
     /** Writes the regions that have a leader, one page at a time, and returns their number. */
     long save(LiveCluster cluster) throws IOException {
