@@ -27,8 +27,6 @@ public final class Ids {
         } catch (NumberFormatException e) {
             // Fall through to the usage error below, which quotes the user's input.
         }
-        throw CtlException.usage(
-                "'" + text + "' is not a valid " + what + "; expected an unsigned 64-bit integer",
-                "for example: " + example);
+        throw CtlException.invalid(text, what, "an unsigned 64-bit integer", example);
     }
 }

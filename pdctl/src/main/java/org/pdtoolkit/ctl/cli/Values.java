@@ -65,8 +65,6 @@ public final class Values {
         if (numberOrText(text) instanceof JsonNumber number) {
             return number;
         }
-        throw CtlException.usage(
-                "'" + text + "' is not a valid " + what + "; expected a number",
-                "for example: " + example);
+        throw CtlException.invalid(text, what, "a number", example);
     }
 }

@@ -27,9 +27,7 @@ final class TimingCommand {
         List<String> words =
                 call.arguments().stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
         if (!words.isEmpty() && !STATES.contains(words.get(0))) {
-            throw CtlException.usage(
-                    "'" + words.get(0) + "' is not a valid state; expected on or off",
-                    "for example: timing on");
+            throw CtlException.invalid(words.get(0), "state", "on or off", "timing on");
         }
         Session session = call.session();
         session.setTiming(words.isEmpty() ? !session.timing() : words.get(0).equals("on"));

@@ -65,6 +65,13 @@ public final class CtlException extends RuntimeException {
         return new CtlException(ExitCode.USAGE, message, hint);
     }
 
+    /** Returns the usage error for an argument that is not a valid {@code what}. */
+    public static CtlException invalid(String text, String what, String expected, String example) {
+        return usage(
+                "'" + text + "' is not a valid " + what + "; expected " + expected,
+                "for example: " + example);
+    }
+
     public static CtlException failed(String message, String hint) {
         return failed(message, hint, null);
     }

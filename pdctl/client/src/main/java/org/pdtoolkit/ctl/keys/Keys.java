@@ -29,12 +29,11 @@ public final class Keys {
             case "encode" -> escaped(text);
             case "table" -> KeyText.parse(text);
             default ->
-                    throw CtlException.usage(
-                            "'"
-                                    + format
-                                    + "' is not a valid key format; expected hex, raw, encode or"
-                                    + " table",
-                            "for example: pdctl region key --format raw k05");
+                    throw CtlException.invalid(
+                            format,
+                            "key format",
+                            "hex, raw, encode or table",
+                            "pdctl region key --format raw k05");
         };
     }
 

@@ -52,8 +52,6 @@ public record KeyspaceKeys(String start, String end) {
         if (text.matches("\\d{1,8}") && Integer.parseInt(text) <= ID_MAX) {
             return Integer.parseInt(text);
         }
-        throw CtlException.usage(
-                "'" + text + "' is not a valid keyspace id; expected a number from 0 to " + ID_MAX,
-                "for example: " + example);
+        throw CtlException.invalid(text, "keyspace id", "a number from 0 to " + ID_MAX, example);
     }
 }

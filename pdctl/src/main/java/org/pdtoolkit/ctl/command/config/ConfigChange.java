@@ -307,12 +307,11 @@ final class ConfigChange {
         String example = "pdctl config set service-middleware rate-limit GetRegions qps 100";
         String type = words.get(2).toLowerCase(Locale.ROOT);
         if (!LIMITS.contains(type) || !SERVICES.subList(1, 3).contains(service)) {
-            throw CtlException.usage(
-                    "'"
-                            + String.join(" ", words)
-                            + "' is not a valid limit; expected rate-limit or grpc-rate-limit,"
-                            + " an API name, and qps or concurrency",
-                    "for example: " + example);
+            throw CtlException.invalid(
+                    String.join(" ", words),
+                    "limit",
+                    "rate-limit or grpc-rate-limit, an API name, and qps or concurrency",
+                    example);
         }
         Map<String, Object> body = new TreeMap<>();
         body.put("label", words.get(1));

@@ -56,11 +56,8 @@ public final class GcStateCommand {
     private static void one(Invocation call) {
         long id = Long.parseUnsignedLong(Ids.decimal(call.argument(0), "keyspace id", EXAMPLE));
         if (id < 0 || id > GcStates.NO_KEYSPACE) {
-            throw CtlException.usage(
-                    "'"
-                            + call.argument(0)
-                            + "' is not a valid keyspace id; expected an unsigned 32-bit integer",
-                    "for example: " + EXAMPLE);
+            throw CtlException.invalid(
+                    call.argument(0), "keyspace id", "an unsigned 32-bit integer", EXAMPLE);
         }
         GcStates one = GcStates.of(call.client(), id, call.flag(EXPIRED), !call.flag(NO_GLOBAL));
         GcStates.State state = one.states().getFirst();

@@ -189,9 +189,11 @@ public final class KeyspaceCommand {
     private static void state(Invocation call) {
         String state = call.argument(1);
         if (!STATES.contains(state.toLowerCase(Locale.ROOT))) {
-            throw CtlException.usage(
-                    "'" + state + "' is not a valid state; expected " + String.join(", ", STATES),
-                    "for example: pdctl keyspace update-state ks1 disabled");
+            throw CtlException.invalid(
+                    state,
+                    "state",
+                    String.join(", ", STATES),
+                    "pdctl keyspace update-state ks1 disabled");
         }
         if (STATES.indexOf(state.toLowerCase(Locale.ROOT)) >= FIRST_FINAL_STATE) {
             Confirmation.ask(

@@ -52,9 +52,7 @@ final class KeyspacePlacement {
         for (String label : labels) {
             int at = label.indexOf('=');
             if (at < 1 || at == label.length() - 1) {
-                throw CtlException.usage(
-                        "'" + label + "' is not a valid label; expected KEY=VALUE",
-                        "for example: " + EXAMPLE);
+                throw CtlException.invalid(label, "label", "KEY=VALUE", EXAMPLE);
             }
             constraints.add(
                     new RuleApi.Constraint(

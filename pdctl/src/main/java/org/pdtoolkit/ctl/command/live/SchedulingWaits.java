@@ -87,9 +87,8 @@ final class SchedulingWaits {
                         .findFirst()
                         .orElse(call.argument(1));
         if (!STATES.contains(state)) {
-            throw CtlException.usage(
-                    "'" + state + "' is not a valid state; expected Up, Offline or Tombstone",
-                    "for example: pdctl wait store 4 Tombstone");
+            throw CtlException.invalid(
+                    state, "state", "Up, Offline or Tombstone", "pdctl wait store 4 Tombstone");
         }
         SchedulingWaits waits = new SchedulingWaits();
         WaitCommand.await(call, client -> waits.whyNotInState(client, id, state));

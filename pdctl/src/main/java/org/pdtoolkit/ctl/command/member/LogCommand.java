@@ -51,12 +51,8 @@ public final class LogCommand {
         }
         String level = call.argument(0);
         if (call.isDryRun() && !isLevel(level)) {
-            throw CtlException.usage(
-                    "'"
-                            + level
-                            + "' is not a valid log level; expected debug, info, warn, error or"
-                            + " fatal",
-                    "for example: pdctl log debug");
+            throw CtlException.invalid(
+                    level, "log level", "debug, info, warn, error or fatal", "pdctl log debug");
         }
         Request request =
                 new Request("set the log level", AdminApi.SET_LOG_LEVEL, Json.compact(level));

@@ -283,12 +283,8 @@ final class MemberAddition {
     /** Accepts only names that need no quoting in a shell, a file name or a unit name. */
     private static String name(String text) {
         if (!text.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*")) {
-            throw CtlException.usage(
-                    "'"
-                            + text
-                            + "' is not a valid member name; expected letters, digits, '_', '.'"
-                            + " and '-'",
-                    "for example: " + EXAMPLE);
+            throw CtlException.invalid(
+                    text, "member name", "letters, digits, '_', '.' and '-'", EXAMPLE);
         }
         return text;
     }

@@ -126,11 +126,11 @@ public final class MemberCommand {
         } catch (NumberFormatException e) {
             // Fall through to the usage error below, which quotes the user's input.
         }
-        throw CtlException.usage(
-                "'"
-                        + text
-                        + "' is not a valid leader priority; expected a number, such as 10 or -1",
-                "for example: pdctl member leader_priority pd1 10");
+        throw CtlException.invalid(
+                text,
+                "leader priority",
+                "a number, such as 10 or -1",
+                "pdctl member leader_priority pd1 10");
     }
 
     /** Returns the names of the learners that have started. */

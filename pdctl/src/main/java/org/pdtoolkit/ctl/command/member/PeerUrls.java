@@ -12,13 +12,11 @@ final class PeerUrls {
         List<String> urls = List.of(text.split(",", -1));
         for (String url : urls) {
             if (!isPeerUrl(url)) {
-                throw CtlException.usage(
-                        "'"
-                                + url
-                                + "' is not a valid peer URL; expected http://HOST:PORT or"
-                                + " https://HOST:PORT, with a host that the other members can"
-                                + " reach",
-                        "for example: " + example);
+                throw CtlException.invalid(
+                        url,
+                        "peer URL",
+                        "http://HOST:PORT or https://HOST:PORT, with a host that the other members can reach",
+                        example);
             }
         }
         return urls.stream().distinct().sorted().toList();

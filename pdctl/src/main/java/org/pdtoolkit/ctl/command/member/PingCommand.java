@@ -57,9 +57,7 @@ public final class PingCommand {
         if (text.matches("[1-9]\\d{0,6}") && Integer.parseInt(text) <= COUNT_MAX) {
             return Integer.parseInt(text);
         }
-        throw CtlException.usage(
-                "'" + text + "' is not a valid --count; expected 1 to " + COUNT_MAX,
-                "for example: pdctl ping --count 10");
+        throw CtlException.invalid(text, "--count", "1 to " + COUNT_MAX, "pdctl ping --count 10");
     }
 
     private record Ping(String endpoint, long nanoseconds) implements RecordView {

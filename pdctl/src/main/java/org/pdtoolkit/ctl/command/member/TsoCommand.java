@@ -87,12 +87,11 @@ public final class TsoCommand {
             boolean hex = text.startsWith("0x");
             ts = hex ? Long.parseUnsignedLong(text.substring(2), 16) : Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw CtlException.usage(
-                    "'"
-                            + text
-                            + "' is not a valid timestamp; expected a decimal number from 0 to"
-                            + " 18446744073709551615",
-                    "for example: " + EXAMPLE + "; 'pdctl tso at TIME' converts a time");
+            throw CtlException.invalid(
+                    text,
+                    "timestamp",
+                    "a decimal number from 0 to 18446744073709551615",
+                    EXAMPLE + "; 'pdctl tso at TIME' converts a time");
         }
         call.show(new TsoView(ts, zone(call.option(ZONE))));
     }

@@ -290,9 +290,8 @@ public final class RegionCommand {
 
     static String limit(String text) {
         if (!text.matches("\\d{1,18}")) {
-            throw CtlException.usage(
-                    "'" + text + "' is not a valid limit; expected a non-negative integer",
-                    "for example: pdctl region topsize 10");
+            throw CtlException.invalid(
+                    text, "limit", "a non-negative integer", "pdctl region topsize 10");
         }
         return text;
     }
@@ -352,9 +351,8 @@ public final class RegionCommand {
     private static void checked(Invocation call) {
         String problem = call.argument(0).toLowerCase(Locale.ROOT);
         if (!CHECKS.contains(problem)) {
-            throw CtlException.usage(
-                    "'" + problem + "' is not a valid check; expected " + String.join(", ", CHECKS),
-                    "for example: pdctl region check miss-peer");
+            throw CtlException.invalid(
+                    problem, "check", String.join(", ", CHECKS), "pdctl region check miss-peer");
         }
         Route<?> path = RegionApi.CHECK.at(problem);
         if (!RegionFilter.LISTED_CHECKS.contains(problem) && !HISTOGRAMS.contains(problem)) {
@@ -419,9 +417,11 @@ public final class RegionCommand {
                         ? "all"
                         : call.option("--type").toLowerCase(Locale.ROOT);
         if (!PARTS.contains(type)) {
-            throw CtlException.usage(
-                    "'" + type + "' is not a valid type; expected all, leader, learner or pending",
-                    "for example: pdctl region store 1 --type leader");
+            throw CtlException.invalid(
+                    type,
+                    "type",
+                    "all, leader, learner or pending",
+                    "pdctl region store 1 --type leader");
         }
         String id = Ids.decimal(call.argument(0), "store id", "pdctl region store 1");
         Route<?> path = RegionApi.OF_STORE.at(id).query("type=" + type);

@@ -40,9 +40,8 @@ final class RegionMapCommand {
     private static void run(Invocation call) {
         String by = call.option(BY) == null ? SUBJECTS.get(0) : call.option(BY);
         if (!SUBJECTS.contains(by)) {
-            throw CtlException.usage(
-                    "'" + by + "' is not a valid value for --by; expected store, size or heat",
-                    "for example: pdctl region map --by heat");
+            throw CtlException.invalid(
+                    by, "value for --by", "store, size or heat", "pdctl region map --by heat");
         }
         TableRanges table = TableOption.read(call);
         List<RegionSummary> regions =

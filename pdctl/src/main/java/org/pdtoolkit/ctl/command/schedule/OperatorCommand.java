@@ -55,12 +55,8 @@ public final class OperatorCommand {
         if (!words.isEmpty() && !KINDS.contains(words.get(0))) {
             // Reject an unknown operator kind here. PD would return an empty list, which would look
             // as if no operator were running.
-            throw CtlException.usage(
-                    "'"
-                            + words.get(0)
-                            + "' is not a valid kind; expected "
-                            + String.join(", ", KINDS),
-                    "for example: pdctl operator show admin");
+            throw CtlException.invalid(
+                    words.get(0), "kind", String.join(", ", KINDS), "pdctl operator show admin");
         }
         get(call, SchedulingApi.OPERATORS.query(words.isEmpty() ? "" : "kind=" + words.get(0)));
     }
@@ -262,9 +258,11 @@ public final class OperatorCommand {
                     "omit --policy to split at the key");
         }
         if (!POLICIES.contains(policy)) {
-            throw CtlException.usage(
-                    "'" + policy + "' is not a valid policy; expected scan, approximate or usekey",
-                    "for example: pdctl operator add split-region 2 --policy scan");
+            throw CtlException.invalid(
+                    policy,
+                    "policy",
+                    "scan, approximate or usekey",
+                    "pdctl operator add split-region 2 --policy scan");
         }
         Map<String, Object> body = new TreeMap<>();
 

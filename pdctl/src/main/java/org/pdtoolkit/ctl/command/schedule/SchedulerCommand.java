@@ -118,9 +118,8 @@ public final class SchedulerCommand {
         status = status.toLowerCase(Locale.ROOT);
         if (!status.equals("paused") && !status.equals("disabled")) {
             // PD would list every scheduler, as if all of them had this status.
-            throw CtlException.usage(
-                    "'" + status + "' is not a valid status; expected paused or disabled",
-                    "for example: pdctl scheduler show --status paused");
+            throw CtlException.invalid(
+                    status, "status", "paused or disabled", "pdctl scheduler show --status paused");
         }
         String query = "status=" + status + (call.flag("--timestamp") ? "&timestamp=true" : "");
         plain(call, SchedulingApi.SCHEDULERS.query(query));
@@ -238,21 +237,22 @@ public final class SchedulerCommand {
     private static void pause(Invocation call) {
         String seconds = Durations.inSeconds(call.argument(1));
         if (!seconds.matches(POSITIVE)) {
-            throw CtlException.usage(
-                    "'"
-                            + call.argument(1)
-                            + "' is not a valid number of seconds; expected a positive integer,"
-                            + " or whole seconds with a unit",
-                    "for example: pdctl scheduler pause balance-leader-scheduler 10m");
+            throw CtlException.invalid(
+                    call.argument(1),
+                    "number of seconds",
+                    "a positive integer, or whole seconds with a unit",
+                    "pdctl scheduler pause balance-leader-scheduler 10m");
         }
         delay(call, seconds);
     }
 
     private static JsonNumber limit(String text) {
         if (!text.matches(POSITIVE)) {
-            throw CtlException.usage(
-                    "'" + text + "' is not a valid limit; expected a positive integer",
-                    "for example: pdctl scheduler add shuffle-hot-region-scheduler 2");
+            throw CtlException.invalid(
+                    text,
+                    "limit",
+                    "a positive integer",
+                    "pdctl scheduler add shuffle-hot-region-scheduler 2");
         }
         return new JsonNumber(text);
     }
@@ -298,12 +298,11 @@ public final class SchedulerCommand {
                     default -> false;
                 };
         if (!complete) {
-            throw CtlException.usage(
-                    "'"
-                            + String.join(" ", words)
-                            + "' is not a valid action; expected show, set KEY VALUE, add-store"
-                            + " ID, delete-store ID, show-roles or set-roles ROLES",
-                    "for example: pdctl scheduler config " + name + " set batch 8");
+            throw CtlException.invalid(
+                    String.join(" ", words),
+                    "action",
+                    "show, set KEY VALUE, add-store ID, delete-store ID, show-roles or set-roles ROLES",
+                    "pdctl scheduler config " + name + " set batch 8");
         }
         try {
             configure(call, name, action, words);

@@ -119,9 +119,8 @@ public final class StoreCommand {
         for (String word : given.split(",", -1)) {
             int number = STATES.indexOf(capitalized(word));
             if (number < 0) {
-                throw CtlException.usage(
-                        "'" + word + "' is not a valid state; expected up, offline or tombstone",
-                        "for example: pdctl store --state offline");
+                throw CtlException.invalid(
+                        word, "state", "up, offline or tombstone", "pdctl store --state offline");
             }
             query.append(query.length() == 0 ? "state=" : "&state=").append(number);
         }
@@ -371,9 +370,8 @@ public final class StoreCommand {
                 && !number.text().startsWith("-")) {
             return number;
         }
-        throw CtlException.usage(
-                "'" + text + "' is not a valid weight; expected a number, 0 or more",
-                "for example: pdctl store weight 1 2 1");
+        throw CtlException.invalid(
+                text, "weight", "a number, 0 or more", "pdctl store weight 1 2 1");
     }
 
     static void removeTombstones(Invocation call) {
