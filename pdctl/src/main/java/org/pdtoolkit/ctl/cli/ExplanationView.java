@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.ResponseView;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -13,7 +14,7 @@ import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** Shows an explanation. The next steps follow the table, so that commands are not wrapped. */
 public record ExplanationView(String raw, List<SchedulingApi.Finding> findings)
-        implements TableView, NamedView {
+        implements TableView, ResponseView, NamedView {
     /** Parses a response of an explain endpoint. */
     public static ExplanationView of(String raw) {
         return new ExplanationView(raw, Json.read(SchedulingApi.EXPLAIN_STORE, raw));
@@ -29,11 +30,6 @@ public record ExplanationView(String raw, List<SchedulingApi.Finding> findings)
                                         names.textWithRegions(one.reason()),
                                         names.tables(one.nextStep())))
                         .toList());
-    }
-
-    @Override
-    public Object tree() {
-        return Json.parse(raw);
     }
 
     @Override

@@ -256,7 +256,7 @@ public final class MemberStopCheck implements TableView {
     @Override
     public Table table() {
         if (safe()) {
-            return new Table(List.of(), List.of(List.of(message())));
+            return Table.ofRow(message());
         }
         List<List<String>> rows = new ArrayList<>();
         for (Member member : states.members()) {

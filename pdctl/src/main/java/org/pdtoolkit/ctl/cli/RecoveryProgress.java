@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.api.AdminApi.RecoveryStage;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.ResponseView;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.Words;
@@ -18,7 +19,7 @@ import org.pdtoolkit.ctl.tidb.TableNames;
  *
  * @param raw the response of {@link #PATH}
  */
-public record RecoveryProgress(String raw, TableNames names) implements TableView {
+public record RecoveryProgress(String raw, TableNames names) implements TableView, ResponseView {
 
     public enum State {
         NONE,
@@ -58,11 +59,6 @@ public record RecoveryProgress(String raw, TableNames names) implements TableVie
                 .map(stage -> stage.info())
                 .filter(info -> info.toLowerCase(Locale.ROOT).startsWith(prefix))
                 .findFirst();
-    }
-
-    @Override
-    public Object tree() {
-        return Json.parse(raw);
     }
 
     @Override

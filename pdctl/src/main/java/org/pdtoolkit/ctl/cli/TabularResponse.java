@@ -1,7 +1,7 @@
 package org.pdtoolkit.ctl.cli;
 
 import java.util.function.Function;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.ResponseView;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 
@@ -11,11 +11,8 @@ import org.pdtoolkit.ctl.render.TableView;
  * @param raw the response body, as pd-ctl prints it
  * @param columns builds the table from the parsed body
  */
-public record TabularResponse(String raw, Function<Object, Table> columns) implements TableView {
-    @Override
-    public Object tree() {
-        return Json.parse(raw);
-    }
+public record TabularResponse(String raw, Function<Object, Table> columns)
+        implements TableView, ResponseView {
 
     @Override
     public Table table() {

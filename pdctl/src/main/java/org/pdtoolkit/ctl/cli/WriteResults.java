@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.cli;
 
-import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Json;
@@ -70,7 +69,7 @@ public final class WriteResults {
 
         @Override
         public Table table() {
-            return new Table(List.of(), List.of(List.of(text)));
+            return Table.ofRow(text);
         }
     }
 }

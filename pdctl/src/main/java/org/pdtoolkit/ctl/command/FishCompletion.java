@@ -69,9 +69,7 @@ final class FishCompletion {
     }
 
     private static String quoted(List<String> words) {
-        List<String> all = new ArrayList<>();
-        words.forEach(word -> all.add(quoted(word)));
-        return String.join(" ", all);
+        return String.join(" ", words.stream().map(FishCompletion::quoted).toList());
     }
 
     private static String quoted(String word) {

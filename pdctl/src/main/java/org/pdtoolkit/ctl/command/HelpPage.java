@@ -79,13 +79,10 @@ public final class HelpPage {
 
     /** Returns the subcommands that are not hidden. */
     public static List<CommandSpec> children(CommandSpec spec) {
-        List<CommandSpec> children = new ArrayList<>();
-        for (CommandLine child : spec.subcommands().values()) {
-            if (!child.getCommandSpec().usageMessage().hidden()) {
-                children.add(child.getCommandSpec());
-            }
-        }
-        return children;
+        return spec.subcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .filter(child -> !child.usageMessage().hidden())
+                .toList();
     }
 
     /** Returns the flag's names and value placeholder, as shown in help. */

@@ -166,11 +166,7 @@ final class UsageErrors {
 
     /** Lists the names of the visible subcommands. */
     static String childrenOf(CommandSpec spec) {
-        List<String> names = new ArrayList<>();
-        for (CommandSpec child : HelpPage.children(spec)) {
-            names.add(child.name());
-        }
-        return listed(names);
+        return listed(HelpPage.children(spec).stream().map(CommandSpec::name).toList());
     }
 
     /** Joins words as "a, b or c". */

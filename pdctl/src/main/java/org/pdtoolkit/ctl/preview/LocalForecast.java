@@ -195,7 +195,7 @@ final class LocalForecast {
     }
 
     private ClusterStatus status(ClusterModel model) {
-        List<String> schedulers = client.get("get the schedulers", SchedulingApi.SCHEDULERS);
+        List<String> schedulers = client.schedulers();
         Set<String> evicted = new HashSet<>();
         LeaderEvictions.read(client, schedulers).forEach(one -> evicted.add(one.store()));
 

@@ -20,6 +20,11 @@ public record Table(List<String> headings, List<List<String>> rows) {
         rows = List.copyOf(rows);
     }
 
+    /** Returns a table of one row, without headings. */
+    public static Table ofRow(String... cells) {
+        return new Table(List.of(), List.of(List.of(cells)));
+    }
+
     /**
      * Builds a generic table from JSON: one row per record for a list, or name and value rows for a
      * single object.
@@ -31,18 +36,14 @@ public record Table(List<String> headings, List<List<String>> rows) {
             return ofFields(tree);
         }
         if (items.isEmpty() || !(items.get(0) instanceof Map)) {
-            List<List<String>> rows = new ArrayList<>();
-            items.forEach(item -> rows.add(List.of(Records.cell(item))));
-            return new Table(List.of(), rows);
+            return new Table(
+                    List.of(), items.stream().map(item -> List.of(Records.cell(item))).toList());
         }
-        List<Map<String, Object>> records = new ArrayList<>();
-        items.forEach(item -> records.add(Records.fields(item)));
+        List<Map<String, Object>> records = items.stream().map(Records::fields).toList();
         List<String> names = List.copyOf(Records.names(records));
         List<List<String>> rows = new ArrayList<>();
         for (Map<String, Object> record : records) {
-            List<String> row = new ArrayList<>();
-            names.forEach(name -> row.add(Records.cell(record.get(name))));
-            rows.add(row);
+            rows.add(names.stream().map(name -> Records.cell(record.get(name))).toList());
         }
         return new Table(names.stream().map(n -> n.toUpperCase(Locale.ROOT)).toList(), rows);
     }
@@ -102,13 +103,7 @@ public record Table(List<String> headings, List<List<String>> rows) {
         if (!headings.isEmpty()) {
             lines.add(headings);
         }
-        for (List<String> row : rows) {
-            List<String> line = new ArrayList<>();
-            for (String value : row) {
-                line.add(paint.sanitize(value));
-            }
-            lines.add(line);
-        }
+        rows.forEach(row -> lines.add(row.stream().map(paint::sanitize).toList()));
         return lines;
     }
 

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.render;
 
-import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.WriteWatch;
@@ -69,7 +68,7 @@ public interface View {
 
             @Override
             public Table table() {
-                return new Table(List.of(), List.of(List.of("Success!")));
+                return Table.ofRow("Success!");
             }
         };
     }

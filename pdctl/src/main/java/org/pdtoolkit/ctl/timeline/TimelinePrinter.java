@@ -310,9 +310,7 @@ public final class TimelinePrinter {
                             + kind
                             + " ".repeat(Math.max(0, KIND_WIDTH - kind.length()) + 2);
             int width = columns <= 0 ? 0 : Math.max(start.length(), columns - start.length());
-            String wrapped =
-                    new Table(List.of(), List.of(List.of(text(event, names))))
-                            .wrapped(width, paint);
+            String wrapped = Table.ofRow(text(event, names)).wrapped(width, paint);
             String indented =
                     wrapped.stripTrailing().replace("\n", "\n" + " ".repeat(start.length()));
             return (kind.equals("gap") ? paint.as(Colors.Style.WARNING, start) : start)

@@ -2,6 +2,8 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A command failure with a message, a hint and an exit code.
@@ -153,5 +155,22 @@ public final class CtlException extends RuntimeException {
     public String serverMessage() {
         String said = requests.isEmpty() ? "" : requests.get(0).serverMessage();
         return said.isEmpty() ? getMessage() : Failures.quoted(said);
+    }
+
+    /** Returns the result of a request, or nothing if it is null or the failure is expected. */
+    public static <T> Optional<T> tolerating(
+            Predicate<CtlException> expected, Supplier<T> request) {
+        try {
+            return Optional.ofNullable(request.get());
+        } catch (CtlException e) {
+            if (expected.test(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    public boolean isMissingRoute() {
+        return is(Reason.MISSING_ROUTE);
     }
 }

@@ -14,6 +14,7 @@ import org.pdtoolkit.api.DryRunApi;
 import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SchedulingApi;
 
 /**
  * The HTTP client for a PD cluster. Tries the endpoints in order until one succeeds; see {@link
@@ -117,14 +118,7 @@ public final class PdClient {
 
     /** Like {@link #get}, but returns empty if the server lacks the endpoint. */
     public <T> Optional<T> getIfServed(String what, Route<T> route) {
-        try {
-            return Optional.ofNullable(get(what, route));
-        } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return CtlException.tolerating(CtlException::isMissingRoute, () -> get(what, route));
     }
 
     /**
@@ -132,19 +126,21 @@ public final class PdClient {
      * no stores yet.
      */
     public <T> Optional<T> find(String what, Route<T> route) {
-        try {
-            return Optional.ofNullable(get(what, route));
-        } catch (CtlException e) {
-            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return CtlException.tolerating(
+                e -> e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED), () -> get(what, route));
     }
 
     /** Reads the member list from the PD leader. */
     public MemberApi.Members members() {
         return get("get the members", MemberApi.MEMBERS);
+    }
+
+    public List<String> schedulers() {
+        return get("get the schedulers", SchedulingApi.SCHEDULERS);
+    }
+
+    public List<String> operators() {
+        return get("get the operators", SchedulingApi.OPERATORS);
     }
 
     /** Like {@link #call(String, Route)}, but a follower responds itself. */

@@ -435,13 +435,8 @@ public record ClusterCertificates(
     }
 
     private static <T> Optional<T> readIfServed(PdClient client, Route<T> route) {
-        try {
-            return Optional.of(client.getLocal("get the certificates", route));
-        } catch (CtlException e) {
-            if (e.isMissing() || e.is(Reason.NOT_IN_BUNDLE)) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return CtlException.tolerating(
+                e -> e.isMissing() || e.is(Reason.NOT_IN_BUNDLE),
+                () -> client.getLocal("get the certificates", route));
     }
 }

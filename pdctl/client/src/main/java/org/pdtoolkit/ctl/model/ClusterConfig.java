@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.model;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -55,5 +56,11 @@ public final class ClusterConfig {
                         .message(2)
                         .text(5);
         return record.isEmpty() ? null : Json.parse(record);
+    }
+
+    /** Returns the settings that the server shows for a scheduler, as {@link #parse} does. */
+    public static Object scheduler(PdClient client, String name) {
+        return parse(
+                client.call("get the settings of " + name, SchedulingApi.CONFIG.at(name)).body());
     }
 }

@@ -8,7 +8,6 @@ import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.api.RegionApi;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ParallelReads;
@@ -61,8 +60,7 @@ public record ClusterState(
                     reads.add(client, own -> own.get("get the stores", StoreApi.STORES));
             Supplier<HotApi.StoreRates> rates =
                     reads.add(client, own -> own.get("get the store load", HotApi.STORES));
-            Supplier<List<String>> operators =
-                    reads.add(client, own -> own.get("get the operators", SchedulingApi.OPERATORS));
+            Supplier<List<String>> operators = reads.add(client, PdClient::operators);
             Supplier<Long> count =
                     reads.add(client, own -> own.get("count the regions", RegionApi.COUNT).count());
             Supplier<List<Hot>> hotWrites =
@@ -86,14 +84,10 @@ public record ClusterState(
 
     private static List<Store> stores(
             Supplier<StoreApi.Stores> listed, Supplier<HotApi.StoreRates> loads) {
-        StoreApi.Stores list;
-        try {
-            list = listed.get();
-        } catch (CtlException e) {
-            if (e.is(Reason.NOT_BOOTSTRAPPED)) {
-                return List.of();
-            }
-            throw e;
+        StoreApi.Stores list =
+                CtlException.tolerating(e -> e.is(Reason.NOT_BOOTSTRAPPED), listed).orElse(null);
+        if (list == null) {
+            return List.of();
         }
         HotApi.StoreRates rates = loads.get();
         List<Store> stores = new ArrayList<>();

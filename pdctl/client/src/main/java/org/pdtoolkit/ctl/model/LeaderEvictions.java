@@ -39,25 +39,18 @@ public final class LeaderEvictions {
     /** The scheduler to which users add stores. */
     public static final String MANUAL = "evict-leader-scheduler";
 
+    public static final String SLOW_STORE = "evict-slow-store-scheduler";
+    public static final String SLOW_TREND = "evict-slow-trend-scheduler";
+    static final String STOPPING = "evict-stopping-store-scheduler";
+
     private static final List<Field> FIELDS =
             List.of(
                     new Field(MANUAL, SchedulerConfig::rangeStores, "added manually"),
+                    new Field(SLOW_STORE, SchedulerConfig::evictStores, "slow disk"),
                     new Field(
-                            "evict-slow-store-scheduler",
-                            SchedulerConfig::evictStores,
-                            "slow disk"),
-                    new Field(
-                            "evict-slow-store-scheduler",
-                            SchedulerConfig::evictedNetworkSlowStores,
-                            "slow network"),
-                    new Field(
-                            "evict-slow-trend-scheduler",
-                            SchedulerConfig::evictByTrendStores,
-                            "rising latency"),
-                    new Field(
-                            "evict-stopping-store-scheduler",
-                            SchedulerConfig::evictedStores,
-                            "shutting down"));
+                            SLOW_STORE, SchedulerConfig::evictedNetworkSlowStores, "slow network"),
+                    new Field(SLOW_TREND, SchedulerConfig::evictByTrendStores, "rising latency"),
+                    new Field(STOPPING, SchedulerConfig::evictedStores, "shutting down"));
 
     private LeaderEvictions() {}
 
@@ -106,7 +99,7 @@ public final class LeaderEvictions {
      *     list
      */
     public static Set<Long> manual(PdClient client) {
-        if (client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains(MANUAL)) {
+        if (client.schedulers().contains(MANUAL)) {
             String body =
                     client.call("get the leader evictions", SchedulingApi.CONFIG.at(MANUAL)).body();
             List<Long> stores = Json.read(SchedulerConfig.class, body).rangeStores();
@@ -173,11 +166,7 @@ public final class LeaderEvictions {
 
     private static Object config(PdClient client, String scheduler) {
         try {
-            return ClusterConfig.parse(
-                    client.call(
-                                    "get the settings of " + scheduler,
-                                    SchedulingApi.CONFIG.at(scheduler))
-                            .body());
+            return ClusterConfig.scheduler(client, scheduler);
         } catch (CtlException e) {
             // The scheduler was just removed, or an older PD has no such endpoint for it.
             if (e.exit() == ExitCode.NOT_FOUND

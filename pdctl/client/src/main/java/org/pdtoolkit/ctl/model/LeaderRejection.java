@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl.model;
 
 import org.pdtoolkit.api.ConfigApi;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /** The label property {@code reject-leader}, which needs a scheduler that is off by default. */
@@ -21,6 +20,6 @@ public final class LeaderRejection {
     }
 
     public static boolean hasScheduler(PdClient client) {
-        return client.get("get the schedulers", SchedulingApi.SCHEDULERS).contains(SCHEDULER);
+        return client.schedulers().contains(SCHEDULER);
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.MemberApi;
@@ -164,6 +165,10 @@ public record MemberStates(
         }
 
         Member with(Contact known, Long behind) {
+            return with(known, behind, raft);
+        }
+
+        private Member with(Contact known, Long behind, RaftState state) {
             return new Member(
                     id,
                     name,
@@ -177,33 +182,17 @@ public record MemberStates(
                     identity,
                     known,
                     behind,
-                    raft);
+                    state);
         }
 
         /** Returns the member with its whole Raft state, if it reports one. */
         public Member withRaft(Connection connection) {
-            PdClient client =
-                    reachable() ? new PdClient(connection.withEndpoints(endpoints())) : null;
-            RaftState state =
-                    client == null
-                            ? null
-                            : Cancellation.orElse(
-                                    () -> client.getLocal("get the Raft state", RaftApi.STATE),
-                                    null);
-            return new Member(
-                    id,
-                    name,
-                    peerUrls,
-                    clientUrls,
-                    learner,
-                    address,
-                    status,
-                    probe,
-                    failure,
-                    identity,
-                    contact,
-                    lag,
-                    state);
+            if (!reachable()) {
+                return with(contact, lag, null);
+            }
+            PdClient client = new PdClient(connection.withEndpoints(endpoints()));
+            Supplier<RaftState> read = () -> client.getLocal("get the Raft state", RaftApi.STATE);
+            return with(contact, lag, Cancellation.orElse(read, null));
         }
 
         /** Returns whether the member has reported its role, term and indexes. */

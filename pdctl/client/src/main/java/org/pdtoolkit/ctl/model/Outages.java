@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.OutageApi;
 import org.pdtoolkit.api.RuleApi;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
@@ -297,9 +296,7 @@ public final class Outages {
     }
 
     private ClusterFacts facts(Set<Long> notCounting) {
-        return OperatorSteps.facts(
-                        health(leaving(notCounting)),
-                        client.get("get the operators", SchedulingApi.OPERATORS))
+        return OperatorSteps.facts(health(leaving(notCounting)), client.operators())
                 .with(ReplicationStatus.read(client).mode(), () -> rules(client));
     }
 
@@ -316,7 +313,7 @@ public final class Outages {
 
     /** Returns the stores that are shutting down or that are about to be restarted. */
     private Set<Long> leaving(Set<Long> notCounting) {
-        List<String> schedulers = new ArrayList<>(List.of("evict-stopping-store-scheduler"));
+        List<String> schedulers = new ArrayList<>(List.of(LeaderEvictions.STOPPING));
         List<Long> stores = new ArrayList<>(mayStop == null ? List.of() : mayStop);
         stores.addAll(notCounting);
         // pd-node's own verdict, which a bundle lacks, goes by maintenance instead of evictions.
@@ -325,11 +322,11 @@ public final class Outages {
         if (maintenance != null && maintenance.isNative()) {
             stores.addAll(maintenance.list().keySet());
         } else if (mayStop == null) {
-            schedulers.add("evict-leader-scheduler");
+            schedulers.add(LeaderEvictions.MANUAL);
             // Another tool may have removed the eviction of a store that is still in maintenance.
             stores.addAll(StoreMaintenance.listIfPossible(client).keySet());
         }
-        schedulers.retainAll(client.get("get the schedulers", SchedulingApi.SCHEDULERS));
+        schedulers.retainAll(client.schedulers());
         for (LeaderEvictions.Eviction eviction : LeaderEvictions.read(client, schedulers)) {
             stores.add(Long.parseUnsignedLong(eviction.store()));
         }

@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 
 /**
  * The connections between members, as each member reports its own.
@@ -51,14 +50,9 @@ public record PeerLinks(Map<String, Set<String>> connected) {
 
     /** Reads the connections of the client's member, or returns empty if it lacks the endpoint. */
     public static Optional<Peers> of(PdClient client) {
-        try {
-            return Optional.of(client.getLocal("get the peer connections", RaftApi.PEERS));
-        } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE) || e.exit() == ExitCode.NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return CtlException.tolerating(
+                e -> e.isMissingRoute() || e.exit() == ExitCode.NOT_FOUND,
+                () -> client.getLocal("get the peer connections", RaftApi.PEERS));
     }
 
     /** Returns null if the member does not report its connections. */
@@ -100,7 +94,8 @@ public record PeerLinks(Map<String, Set<String>> connected) {
                 : (joiner.name().isEmpty() ? "the learner" : joiner.name())
                         + " is still joining, but does not respond at "
                         + String.join(",", joiner.peerUrls())
-                        + "; if its join has failed, start it again or remove it:" + " pdctl member delete id "
+                        + "; if its join has failed, start it again or remove it:"
+                        + " pdctl member delete id "
                         + joiner.memberId();
     }
 }

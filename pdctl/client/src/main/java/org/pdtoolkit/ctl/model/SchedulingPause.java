@@ -139,10 +139,10 @@ public record SchedulingPause(
     }
 
     private static String purpose(RegionLabelRule rule, boolean permanent) {
-        List<KeySpan> spans = new ArrayList<>();
-        for (RuleApi.Range range : rule.data()) {
-            spans.add(new KeySpan(key(range.startKey()), key(range.endKey())));
-        }
+        List<KeySpan> spans =
+                rule.data().stream()
+                        .map(range -> new KeySpan(key(range.startKey()), key(range.endKey())))
+                        .toList();
         LabelRule.Label deny =
                 new LabelRule.Label(
                         "schedule", "deny", "", "", permanent ? LabelRule.Label.NEVER : 0);

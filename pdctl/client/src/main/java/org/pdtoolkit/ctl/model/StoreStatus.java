@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pdtoolkit.api.InvalidJsonException;
-import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -68,11 +67,6 @@ public record StoreStatus(StoreApi.Store item) {
                     "list the store ids with 'pdctl store'");
         }
         return store;
-    }
-
-    /** Returns a store id as a JSON number. */
-    public static JsonNumber json(long id) {
-        return JsonNumber.unsigned(id);
     }
 
     public long id() {

@@ -179,13 +179,10 @@ final class MaintenanceActions {
         String method = "etcdserverpb.KV/Compact";
         GrpcDryRun.stopBefore(
                 call, "compact", method, "{\"revision\":\"" + revision + "\",\"physical\":true}");
-        try {
-            grpc.change("compact", method, new ProtoMessage().with(1, revision).with(2, 1));
-        } catch (CtlException e) {
-            if (!e.is(Reason.REVISION_COMPACTED)) {
-                throw e;
-            }
-        }
+        ProtoMessage request = new ProtoMessage().with(1, revision).with(2, 1);
+        CtlException.tolerating(
+                e -> e.is(Reason.REVISION_COMPACTED),
+                () -> grpc.change("compact", method, request));
         // The leader goes last, because etcd serves no requests while it defragments.
         List<MemberStates.Member> order =
                 states.reachable().stream()

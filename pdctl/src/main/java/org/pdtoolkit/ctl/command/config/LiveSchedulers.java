@@ -7,12 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.api.ConfigApi;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.option.Setting;
@@ -52,7 +50,7 @@ final class LiveSchedulers {
     LiveSchedulers(PdClient client, String clusterId, ConfigApi.Config config) {
         this.client = client;
         version = Settings.DEFAULTS.with(Setting.CLUSTER_VERSION, config.clusterVersion());
-        List<String> names = client.get("get the schedulers", SchedulingApi.SCHEDULERS);
+        List<String> names = client.schedulers();
         if (names.isEmpty()
                 && config.schedule().schedulersV2().stream().anyMatch(entry -> !entry.disable())) {
             throw CtlException.refused(
@@ -98,18 +96,10 @@ final class LiveSchedulers {
     }
 
     private Object read(String name) {
-        try {
-
-            return ClusterConfig.parse(
-                    client.call("get the settings of " + name, SchedulingApi.CONFIG.at(name))
-                            .body());
-        } catch (CtlException e) {
-            // Older versions of PD have no endpoint for a scheduler without settings.
-            if (e.is(Reason.MISSING_ROUTE)) {
-                return null;
-            }
-            throw e;
-        }
+        // Older versions of PD have no endpoint for a scheduler without settings.
+        return CtlException.tolerating(
+                        CtlException::isMissingRoute, () -> ClusterConfig.scheduler(client, name))
+                .orElse(null);
     }
 
     /** Selects the settings. Other lists and objects are key ranges and evicted stores. */

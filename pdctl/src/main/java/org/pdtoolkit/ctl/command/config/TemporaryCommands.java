@@ -134,7 +134,7 @@ final class TemporaryCommands {
 
     private static Table table(List<Item> items, Instant now) {
         if (items.isEmpty()) {
-            return new Table(List.of(), List.of(List.of("No temporary settings or pauses.")));
+            return Table.ofRow("No temporary settings or pauses.");
         }
         List<List<String>> rows = new ArrayList<>();
         for (Item item : items) {
@@ -201,14 +201,9 @@ final class TemporaryCommands {
         Confirmation.ask(
                 call, "a running backup, restore or import may depend on " + all, "delete");
         for (Request request : requests) {
-            try {
-                call.client().call(request);
-            } catch (CtlException e) {
-                // A dry run ends each request in this way, after it has printed the request.
-                if (e.exit() != ExitCode.OK) {
-                    throw e;
-                }
-            }
+            // A dry run ends each request with the exit code OK, after it has printed the request.
+            CtlException.tolerating(
+                    e -> e.exit() == ExitCode.OK, () -> call.client().call(request));
         }
         if (!call.isDryRun()) {
             awaitExpiry(call.client(), names);

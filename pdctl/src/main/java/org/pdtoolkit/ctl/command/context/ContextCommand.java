@@ -145,9 +145,7 @@ public final class ContextCommand {
                 BomText.append(file, clusterId(call, name));
             }
         } catch (IOException e) {
-            throw CtlException.usage(
-                    "cannot write the configuration file: " + e.getMessage(),
-                    "check the file's permissions and the free disk space");
+            throw cannotWrite(e);
         }
         WriteWatch.record(true);
         call.success(Map.of("context", name, "file", file.toString()));
@@ -167,9 +165,7 @@ public final class ContextCommand {
                 Files.deleteIfExists(PasswordFile.of(file, name));
             }
         } catch (IOException e) {
-            throw CtlException.usage(
-                    "cannot write the configuration file: " + e.getMessage(),
-                    "check the file's permissions and the free disk space");
+            throw cannotWrite(e);
         }
         if (!removed) {
             throw CtlException.usage(
@@ -188,10 +184,7 @@ public final class ContextCommand {
 
     private static String section(Invocation call, String name) {
         Connection connection = call.settings().connection();
-        List<String> urls = new ArrayList<>();
-        for (Endpoint endpoint : connection.endpoints()) {
-            urls.add(endpoint.toString());
-        }
+        List<String> urls = connection.endpoints().stream().map(Endpoint::toString).toList();
         StringBuilder text = new StringBuilder("\n[contexts." + name + "]\n");
         add(text, "pd", String.join(",", urls));
         add(text, "cacert", absolute(connection.cacert()));
@@ -283,5 +276,11 @@ public final class ContextCommand {
                     List.of("NAME", "USE", "KIND", "CONFIRM", "PD"),
                     contexts.stream().map(Context::row).toList());
         }
+    }
+
+    private static CtlException cannotWrite(IOException cause) {
+        return CtlException.usage(
+                "cannot write the configuration file: " + cause.getMessage(),
+                "check the file's permissions and the free disk space");
     }
 }

@@ -238,7 +238,7 @@ final class ClusterCollector {
         attempt(
                 "scheduler settings",
                 () -> {
-                    for (String name : client.get("get the schedulers", SchedulingApi.SCHEDULERS)) {
+                    for (String name : client.schedulers()) {
                         optional(SchedulingApi.CONFIG.at(name));
                     }
                 });

@@ -162,11 +162,8 @@ final class ClusterView {
     /** Returns the program of the members; empty if none reports it. */
     Optional<ServerProgram> program() {
         if (program == null) {
-            try {
-                program = ServerProgram.of(new PdClient(preferReachable(connection, states)));
-            } catch (CtlException e) {
-                Cancellation.check();
-            }
+            PdClient own = new PdClient(preferReachable(connection, states));
+            program = Cancellation.orElse(() -> ServerProgram.of(own), null);
         }
         return Optional.ofNullable(program);
     }
@@ -222,14 +219,7 @@ final class ClusterView {
 
     /** Like {@link #get}, but returns empty if the server lacks the endpoint or the object. */
     <T> Optional<T> find(String what, Route<T> route) {
-        try {
-            return Optional.of(get(what, route));
-        } catch (CtlException e) {
-            if (e.isMissing()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return CtlException.tolerating(CtlException::isMissing, () -> get(what, route));
     }
 
     /** Returns the stores in maintenance, by id. */

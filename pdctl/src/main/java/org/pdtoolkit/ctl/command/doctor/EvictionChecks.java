@@ -22,8 +22,9 @@ import org.pdtoolkit.ctl.model.StoreMaintenance;
 final class EvictionChecks {
     static final String CHECK = "evictions";
 
-    private static final String SLOW_STORE = "evict-slow-store-scheduler";
-    private static final String SLOW_TREND = "evict-slow-trend-scheduler";
+    private static final String SLOW_STORE = LeaderEvictions.SLOW_STORE;
+    private static final String CHECK_DISK = "check the disk of that host; leaders return ";
+    private static final String SLOW_TREND = LeaderEvictions.SLOW_TREND;
 
     /** PD calls a store slow from this slow score, and healthy up to a score of 1. */
     static final long SLOW_SCORE = 80;
@@ -60,11 +61,7 @@ final class EvictionChecks {
                     "check the network of that host; leaders return after it has recovered");
         }
         for (long id : ids(config(SLOW_TREND), SchedulerConfig::evictByTrendStores)) {
-            evicted(
-                    SLOW_TREND,
-                    id,
-                    "it is slowing down",
-                    "check the disk of that host; leaders return after it has recovered");
+            evicted(SLOW_TREND, id, "it is slowing down", CHECK_DISK + "after it has recovered");
         }
         for (long id : stores.tikvIn(StoreLiveness.State.LIVE)) {
             if (slowScore(id) >= SLOW_SCORE && !evictedAsSlow.contains(id)) {
@@ -142,23 +139,15 @@ final class EvictionChecks {
     }
 
     private void slowDisk(long id, SchedulerConfig config) {
+        String slow = "its disk is slow (slow score " + slowScore(id) + ")";
         if (config.recoveryDuration() == null) {
-            evicted(
-                    SLOW_STORE,
-                    id,
-                    "its disk is slow (slow score " + slowScore(id) + ")",
-                    "check the disk of that host; leaders return after it has recovered");
+            evicted(SLOW_STORE, id, slow, CHECK_DISK + "after it has recovered");
             return;
         }
         long seconds = config.recoveryDuration();
         String wait = "recovery-duration (" + seconds + " s)";
         if (slowScore(id) > 1 || stores.dead(id)) {
-            evicted(
-                    SLOW_STORE,
-                    id,
-                    "its disk is slow (slow score " + slowScore(id) + ")",
-                    "check the disk of that host; leaders return once it has been healthy for "
-                            + wait);
+            evicted(SLOW_STORE, id, slow, CHECK_DISK + "once it has been healthy for " + wait);
             return;
         }
         // Adding the scheduler again clears the eviction, but also resets its settings.

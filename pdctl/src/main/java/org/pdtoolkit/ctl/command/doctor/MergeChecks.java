@@ -54,14 +54,10 @@ final class MergeChecks {
     }
 
     private RegionSample emptyRegions() {
-        try {
-            return RegionSample.read(cluster.client(), "empty-region", LISTED_MAX);
-        } catch (CtlException e) {
-            if (!e.isMissing()) {
-                throw e;
-            }
-            return new RegionSample(0, List.of());
-        }
+        return CtlException.tolerating(
+                        CtlException::isMissing,
+                        () -> RegionSample.read(cluster.client(), "empty-region", LISTED_MAX))
+                .orElse(new RegionSample(0, List.of()));
     }
 
     /** Adds one region's lasting obstacles, or else the merge checker's first reason. */

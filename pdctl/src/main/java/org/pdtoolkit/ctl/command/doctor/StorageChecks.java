@@ -218,6 +218,10 @@ record StorageChecks(ClusterView cluster, Commands commands, CheckReport report)
                 cluster.states().members().stream()
                         .filter(each -> each.id().equals(alarm.memberId()))
                         .findFirst();
+        String name = member.map(Member::label).orElse("");
+        String differs =
+                "the CORRUPT alarm is raised: the data of %s differs from the other members'%s"
+                        .formatted(name, effect);
         if (alarm.memberId().equals("0")) {
             report.failed(
                     ALARMS,
@@ -236,16 +240,12 @@ record StorageChecks(ClusterView cluster, Commands commands, CheckReport report)
         } else if (cluster.states().onlyCopyOf(member.get()).isPresent()) {
             report.failed(
                     ALARMS,
-                    "the CORRUPT alarm is raised for " + member.get().label() + effect,
+                    "the CORRUPT alarm is raised for " + name + effect,
                     MembershipChecks.DAMAGE_FIRST);
         } else if (!cluster.runs(ServerProgram.PD_NODE)) {
-            String name = member.get().label();
             report.failed(
                     ALARMS,
-                    "the CORRUPT alarm is raised: the data of "
-                            + name
-                            + " differs from the other members'"
-                            + effect,
+                    differs,
                     "stop "
                             + name
                             + ", clear the alarm and remove the member; then move its data-dir"
@@ -253,7 +253,6 @@ record StorageChecks(ClusterView cluster, Commands commands, CheckReport report)
                     disarm,
                     commands.pdctl("member delete id", alarm.memberId()));
         } else {
-            String name = member.get().label();
             List<String> steps = new ArrayList<>(Commands.onHost(member.get(), STOP));
             if (!steps.isEmpty()) {
                 steps.add(disarm);
@@ -262,10 +261,7 @@ record StorageChecks(ClusterView cluster, Commands commands, CheckReport report)
             report.add(
                     ALARMS,
                     Verdict.FAILED,
-                    "the CORRUPT alarm is raised: the data of "
-                            + name
-                            + " differs from the other members'"
-                            + effect,
+                    differs,
                     "stop "
                             + name
                             + ", clear the alarm, and replace the data of "

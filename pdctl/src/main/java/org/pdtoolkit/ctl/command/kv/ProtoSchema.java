@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -69,7 +70,7 @@ final class ProtoSchema {
 
     private static Object raw(Object wire) {
         return wire instanceof Long number
-                ? StoredValue.unsigned(number)
+                ? JsonNumber.unsigned(number)
                 : HEX.formatHex(blob(wire));
     }
 
@@ -98,7 +99,7 @@ final class ProtoSchema {
             return ENUMS.get(type).getOrDefault(varint(wire), Long.toString(varint(wire)));
         }
         return switch (type) {
-            case "uint32", "uint64" -> StoredValue.unsigned(varint(wire));
+            case "uint32", "uint64" -> JsonNumber.unsigned(varint(wire));
             case "int32", "int64" -> varint(wire);
             case "bool" -> varint(wire) != 0;
             case "double" -> wire == null ? (Object) 0.0 : decimal(blob(wire));

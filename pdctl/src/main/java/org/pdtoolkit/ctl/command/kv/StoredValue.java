@@ -100,7 +100,7 @@ record StoredValue(String type, Object value, String expected) {
         return switch (type) {
             case HEX -> value.toHex();
             case "json" -> Json.parse(value.toUtf8());
-            case "u64" -> unsigned(u64(value));
+            case "u64" -> JsonNumber.unsigned(u64(value));
             case "unix-nanos" ->
                     timed("unix_nanos", u64(value), Instant.EPOCH.plusNanos(u64(value)));
             case "tso" -> tso(Long.parseUnsignedLong(value.toUtf8()));
@@ -110,10 +110,6 @@ record StoredValue(String type, Object value, String expected) {
             case "event" -> event(value);
             default -> ProtoSchema.decode(type, value.toArray());
         };
-    }
-
-    static JsonNumber unsigned(long value) {
-        return new JsonNumber(Long.toUnsignedString(value));
     }
 
     private static long u64(Bytes value) {
@@ -129,7 +125,7 @@ record StoredValue(String type, Object value, String expected) {
 
     private static Map<String, Object> timed(String name, long number, Instant time) {
         Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put(name, unsigned(number));
+        tree.put(name, JsonNumber.unsigned(number));
         // 0 means that the value was never set, and the maximum that it has no bound.
         if (number > 0) {
             tree.put("time", time.toString());

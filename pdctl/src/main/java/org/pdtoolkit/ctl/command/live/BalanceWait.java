@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.api.ConfigApi;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -176,7 +175,7 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static long balanceOperators(PdClient client) {
-        return client.get("get the operators", SchedulingApi.OPERATORS).stream()
+        return client.operators().stream()
                 .filter(operator -> operator.matches("(?s)\"?balance-(region|leader).*"))
                 .count();
     }
@@ -197,9 +196,7 @@ final class BalanceWait implements WaitCommand.Condition {
         }
         List<SchedulingBlock> all =
                 new ArrayList<>(SchedulingStops.blocksInSettings(client, temporary));
-        all.addAll(
-                SchedulingBlock.missingSchedulers(
-                        client.get("get the schedulers", SchedulingApi.SCHEDULERS)));
+        all.addAll(SchedulingBlock.missingSchedulers(client.schedulers()));
         all.addAll(pauses);
         List<Finding> found = new ArrayList<>();
         if (!balance.regionsEven()) {

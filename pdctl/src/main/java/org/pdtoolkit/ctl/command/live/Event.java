@@ -73,8 +73,7 @@ record Event(Instant at, String kind, String subject, String text) implements Ta
     public Table table() {
         LocalTime time =
                 LocalTime.ofInstant(at, ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
-        return new Table(
-                List.of(), List.of(List.of(DateTimeFormatter.ISO_LOCAL_TIME.format(time), text)));
+        return Table.ofRow(DateTimeFormatter.ISO_LOCAL_TIME.format(time), text);
     }
 
     @Override

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.pdtoolkit.api.RegionApi;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -181,7 +180,7 @@ final class SchedulingWaits {
     }
 
     private String whyNotIdle(PdClient client) {
-        int busy = client.get("get the operators", SchedulingApi.OPERATORS).size();
+        int busy = client.operators().size();
         return whyNotRepaired(client, busy);
     }
 

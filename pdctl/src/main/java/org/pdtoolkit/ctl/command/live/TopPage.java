@@ -87,7 +87,7 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint,
     List<String> wrapped(String label, String text) {
         int width = Math.max(WRAP_COLUMNS_MIN, screen.width() - label.length());
         List<String> lines = new ArrayList<>();
-        Table cell = new Table(List.of(), List.of(List.of(text)));
+        Table cell = Table.ofRow(text);
         for (String line : cell.wrapped(width, paint).lines().toList()) {
             // A table does not split a long word, such as a key.
             for (String rest = line; !rest.isEmpty(); ) {

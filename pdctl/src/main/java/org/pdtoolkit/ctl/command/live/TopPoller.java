@@ -228,7 +228,7 @@ final class TopPoller {
         for (LeaderEvictions.Eviction each :
                 LeaderEvictions.read(
                         client,
-                        client.get("get the schedulers", SchedulingApi.SCHEDULERS),
+                        client.schedulers(),
                         name -> alerts.add(new Alert(false, name + ": evicted stores unknown")))) {
             evicted.add(each.store());
             byCause.computeIfAbsent(

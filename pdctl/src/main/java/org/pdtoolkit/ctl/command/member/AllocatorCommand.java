@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,14 +154,11 @@ final class AllocatorCommand {
         }
 
         private List<String> membersIn(String datacentre) {
-            List<String> names = new ArrayList<>();
-            for (MemberApi.Member member : members.members()) {
-                if (member.dcLocation().equals(datacentre)) {
-                    names.add(member.name());
-                }
-            }
-            Collections.sort(names);
-            return names;
+            return members.members().stream()
+                    .filter(member -> member.dcLocation().equals(datacentre))
+                    .map(MemberApi.Member::name)
+                    .sorted()
+                    .toList();
         }
     }
 

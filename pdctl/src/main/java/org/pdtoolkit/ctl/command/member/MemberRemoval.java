@@ -152,7 +152,7 @@ final class MemberRemoval {
         if (needsLookup(call)) {
             review(
                     call,
-                    members(call).members().stream()
+                    call.client().members().members().stream()
                             .filter(member -> !name.isEmpty() && member.name().equals(name))
                             .findFirst()
                             .orElseThrow(() -> unknownName(call, name)),
@@ -174,7 +174,7 @@ final class MemberRemoval {
         if (needsLookup(call)) {
             review(
                     call,
-                    members(call).members().stream()
+                    call.client().members().members().stream()
                             .filter(m -> m.id().equals(id))
                             .findFirst()
                             .orElseThrow(() -> unknownId(typed)),
@@ -189,13 +189,9 @@ final class MemberRemoval {
         call.success(Map.of("member_id", id));
     }
 
-    private static Members members(Invocation call) {
-        return call.client().members();
-    }
-
     /** Suggests no similar name, because that would be the name of a working member. */
     private static CtlException unknownName(Invocation call, String name) {
-        Members members = members(call);
+        Members members = call.client().members();
         String unstarted =
                 members.members().stream()
                         .filter(member -> member.name().isEmpty())
@@ -223,7 +219,7 @@ final class MemberRemoval {
 
     /** Describes the removal, and then either checks it for a dry run or asks for confirmation. */
     private static void review(Invocation call, MemberApi.Member member, String expected) {
-        Members members = members(call);
+        Members members = call.client().members();
         String who = member.name().isEmpty() ? "a member that never started" : member.name();
         String effect =
                 who

@@ -136,11 +136,7 @@ record MemberView(String body, PdClient client) implements TableView {
         }
     }
 
-    static String urls(List<?> urls) {
-        List<String> texts = new ArrayList<>();
-        for (Object url : urls) {
-            texts.add(String.valueOf(url));
-        }
-        return String.join(",", texts);
+    static String urls(List<String> urls) {
+        return String.join(",", urls);
     }
 }

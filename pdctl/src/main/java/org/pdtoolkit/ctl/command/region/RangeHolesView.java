@@ -5,6 +5,7 @@ import java.util.List;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.ResponseView;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -15,11 +16,8 @@ import org.pdtoolkit.ctl.tidb.TableNames;
  *
  * @param terminal whether to say that there are none; scripts test for empty output instead
  */
-record RangeHolesView(String raw, TableNames names, boolean terminal) implements TableView {
-    @Override
-    public Object tree() {
-        return Json.parse(raw);
-    }
+record RangeHolesView(String raw, TableNames names, boolean terminal)
+        implements TableView, ResponseView {
 
     @Override
     public Table table() {

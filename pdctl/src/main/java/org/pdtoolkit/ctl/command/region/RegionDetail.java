@@ -3,7 +3,6 @@ package org.pdtoolkit.ctl.command.region;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -105,10 +104,7 @@ final class RegionDetail {
     private static String operator(Invocation call, String id) {
         return Cancellation.orElse(
                 () ->
-                        OperatorText.rows(
-                                        call.failFastClient()
-                                                .get("get the operators", SchedulingApi.OPERATORS))
-                                .stream()
+                        OperatorText.rows(call.failFastClient().operators()).stream()
                                 .filter(row -> row.get(0).equals(id))
                                 .map(row -> row.get(1))
                                 .findFirst()

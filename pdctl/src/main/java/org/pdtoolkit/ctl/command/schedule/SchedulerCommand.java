@@ -172,18 +172,21 @@ public final class SchedulerCommand {
      * handles all stores, so the scheduler is created only if it is not running yet.
      */
     private static void addStore(Invocation call, String name, String store) {
-        Map<String, Object> body = new TreeMap<>();
-        body.put("name", name);
-        body.put("store_id", storeId(store));
-        if (call.client().get("get the schedulers", SchedulingApi.SCHEDULERS).contains(name)) {
-            WriteResults.post(
-                    call,
-                    "add the store to the scheduler",
-                    SchedulingApi.SET_CONFIG.at(name),
-                    body);
+        Map<String, Object> body = storeBody(name, store);
+        if (call.client().schedulers().contains(name)) {
+            extend(call, name, body);
         } else {
             create(call, body);
         }
+    }
+
+    private static Map<String, Object> storeBody(String name, String store) {
+        return new TreeMap<>(Map.of("name", name, "store_id", storeId(store)));
+    }
+
+    private static void extend(Invocation call, String name, Map<String, Object> body) {
+        WriteResults.post(
+                call, "add the store to the scheduler", SchedulingApi.SET_CONFIG.at(name), body);
     }
 
     private static JsonNumber storeId(String text) {
@@ -191,11 +194,8 @@ public final class SchedulerCommand {
     }
 
     private static void addShuffleHot(Invocation call) {
-        List<String> words = call.arguments();
-        Map<String, Object> body = new TreeMap<>();
-        body.put("name", "shuffle-hot-region-scheduler");
-        body.put("limit", limit(words.isEmpty() ? "1" : words.get(0)));
-        create(call, body);
+        JsonNumber limit = limit(call.arguments().isEmpty() ? "1" : call.argument(0));
+        create(call, new TreeMap<>(Map.of("name", "shuffle-hot-region-scheduler", "limit", limit)));
     }
 
     private static void addGrantHot(Invocation call) {
@@ -333,15 +333,9 @@ public final class SchedulerCommand {
                         body);
             }
             case "add-store" -> {
-                Map<String, Object> body = new TreeMap<>();
-                body.put("name", name);
-                body.put("store_id", storeId(words.get(1)));
+                Map<String, Object> body = storeBody(name, words.get(1));
                 requireRunning(call, name);
-                WriteResults.post(
-                        call,
-                        "add the store to the scheduler",
-                        SchedulingApi.SET_CONFIG.at(name),
-                        body);
+                extend(call, name, body);
             }
             case "delete-store" -> {
                 String store = storeId(words.get(1)).text();
@@ -386,7 +380,7 @@ public final class SchedulerCommand {
     }
 
     private static void requireRunning(Invocation call, String name) {
-        List<String> running = call.client().get("get the schedulers", SchedulingApi.SCHEDULERS);
+        List<String> running = call.client().schedulers();
         if (running.contains(name)) {
             return;
         }

@@ -7,23 +7,18 @@ import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
+import org.pdtoolkit.ctl.render.ResponseView;
 import org.pdtoolkit.ctl.render.Table;
-import org.pdtoolkit.ctl.render.View;
 
 /**
  * The list of schedulers. The table also shows pauses and evicted stores, and only the table sends
  * the further requests for them.
  */
-record SchedulerList(PdClient client, String raw) implements View {
+record SchedulerList(PdClient client, String raw) implements ResponseView {
 
     static SchedulerList read(PdClient client) {
         return new SchedulerList(
                 client, client.call("get the schedulers", SchedulingApi.SCHEDULERS).body() + "\n");
-    }
-
-    @Override
-    public Object tree() {
-        return Json.parse(raw);
     }
 
     @Override

@@ -187,13 +187,10 @@ final class OkToStopCommand {
                                         OutageVerdict.storeNames(verdict.stores()),
                                         verdict.affected(),
                                         verdict.regions());
-                return new Table(
-                        List.of(),
-                        List.of(
-                                List.of(
-                                        verdict.drState().isEmpty()
-                                                ? text
-                                                : text + "; dr-auto-sync: " + verdict.drState())));
+                return Table.ofRow(
+                        verdict.drState().isEmpty()
+                                ? text
+                                : text + "; dr-auto-sync: " + verdict.drState());
             }
             List<List<String>> rows = new ArrayList<>();
             for (OutageVerdict.Problem problem : verdict.problems()) {

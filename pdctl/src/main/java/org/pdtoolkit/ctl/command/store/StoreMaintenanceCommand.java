@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
@@ -150,7 +151,7 @@ final class StoreMaintenanceCommand {
                             item.who()));
         }
         return rows.isEmpty()
-                ? new Table(List.of(), List.of(List.of("no store is in maintenance")))
+                ? Table.ofRow("no store is in maintenance")
                 : new Table(
                         List.of("ID", "STATE", "LEADERS", "RESTARTED", "BEGUN", "EXPIRES", "BY"),
                         rows);
@@ -200,7 +201,7 @@ final class StoreMaintenanceCommand {
                 OutageVerdict.storeNames(ids)
                         + " may stop now; afterwards, run: "
                         + steps.command("store maintenance end", ids));
-        call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
+        call.success(Map.of("store_ids", ids.stream().map(JsonNumber::unsigned).toList()));
     }
 
     private static boolean mayRenew(Invocation call, Entry entry, String who) {
@@ -302,6 +303,6 @@ final class StoreMaintenanceCommand {
         if (!call.flag(NOW)) {
             steps.awaitSync();
         }
-        call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
+        call.success(Map.of("store_ids", ids.stream().map(JsonNumber::unsigned).toList()));
     }
 }

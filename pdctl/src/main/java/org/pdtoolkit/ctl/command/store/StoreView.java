@@ -104,9 +104,7 @@ record StoreView(String body, boolean single, Set<String> hidden, Supplier<Set<L
                     String.join("  ", row.subList(first.headings().size(), row.size())).strip();
             text.append(lines.get(i + 1)).append('\n');
             if (!rest.isEmpty()) {
-                text.append(
-                        new Table(List.of(), List.of(List.of("", "", rest)))
-                                .wrapped(screen.columns(), paint));
+                text.append(Table.ofRow("", "", rest).wrapped(screen.columns(), paint));
             }
         }
         return text.toString();
