@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.Inspection;
 
 /** Tests {@code migrate} against two mock members of pd-server. JSON has apostrophes here. */
 class MigrateTest extends MigrateFixture {
@@ -99,7 +100,7 @@ jobs       | v1/config/region-label/rules | 'deny' | 'deny','ttl':'5m'
 jobs       | v1/admin/cluster/markers/snapshot-recovering | false | true
 jobs       | v1/admin/unsafe/remove-failed-stores/show | No on-going | Collecting for
 stores     | v1/stores | Up | Offline
-stores routes | v1/stores | {'stores' | not JSON
+stores     | v1/stores | {'stores' | not JSON
 features   | v1/config | plaintext | aes128-ctr
 features   | v1/config | 'enable-local-tso':false | 'enable-local-tso':true
 schedulers | v1/schedulers | evict-leader | user-plugin
@@ -358,9 +359,12 @@ safe points        | v1/gc/safepoint | ticdc | other
                 if (!term.equals("-") && program.equals("pd-node")) {
                     Files.writeString(
                             evidence.resolve(name + ".json"),
-                            "{\"applied\":{\"term\":1},\"log\":{\"base_term\":1,\"last_term\":"
-                                    + term
-                                    + "}}");
+                            Abbreviated.complete(
+                                    Inspection.class,
+                                    "{\"applied\":{\"term\":1},"
+                                            + "\"log\":{\"base_term\":1,\"last_term\":"
+                                            + term
+                                            + "}}"));
                 } else if (!term.equals("-")) {
                     WalFiles.write(evidence.resolve(name), term);
                 }
@@ -414,7 +418,7 @@ safe points        | v1/gc/safepoint | ticdc | other
         String systemd = run("migrate", "plan", "--unit", "pd@{name}").out();
         assertEquals(
                 "pd@pd2\n/data/$(id) `pd2`;'\nname = \"pd2\"\nclient-urls ="
-                        + " \"http://0.0.0.0:2379\"\n"
+                        + " \"http://0.0.0.0:2379\"\nadvertise-client-urls = \"http://h:2379\"\n"
                         + "security.cert-path = \"/a \\\\b.pem\"\nannounced-version = \"v8.5.3\"\n",
                 secondMember(systemd));
 
@@ -557,8 +561,10 @@ safe points        | v1/gc/safepoint | ticdc | other
         "v1/stores, state_name, stores"
     })
     void checkDoesNotTakeAMissingFieldForZero(String path, String field, String check) {
-        String whole = Abbreviated.response("GET /pd/api/" + path, pages.get(path).replace('\'', '"'));
-        members.forEach(member -> member.get("/pd/api/" + path, 200, whole.replace(field, "renamed")));
+        String whole =
+                Abbreviated.response("GET /pd/api/" + path, pages.get(path).replace('\'', '"'));
+        members.forEach(
+                member -> member.get("/pd/api/" + path, 200, whole.replace(field, "renamed")));
         Cli cli = run("migrate", "check");
         assertEquals(7, cli.exit(), cli.out());
         assertTrue(

@@ -95,7 +95,7 @@ public final class AdminApi {
      * @param actions by store
      */
     public record RecoveryStage(
-            @Omitted String info,
+            String info,
             @Omitted String time,
             @Omitted Map<String, List<String>> actions,
             @Omitted List<String> details) {}

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.migrate;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.GcApi;
