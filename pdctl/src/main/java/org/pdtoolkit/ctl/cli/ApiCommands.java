@@ -6,7 +6,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Table;
@@ -74,7 +73,7 @@ public final class ApiCommands {
         try {
             return call.client().call("get the " + what, route).body() + "\n";
         } catch (CtlException e) {
-            throw e.is(Reason.MISSING_ROUTE)
+            throw e.isMissingRoute()
                     ? CtlException.failed(
                             "this server does not record " + what,
                             "the command needs pd-node; on pd-server, search the log")

@@ -216,8 +216,8 @@ public final class CommandNode {
         return schema(void.class);
     }
 
-    /** Declares a write, which cannot run on a bundle and prints {@link Success}. */
-    public CommandNode writes() {
+    /** Declares that the command cannot run on a bundle, and prints {@link Success}. */
+    public CommandNode printsSuccess() {
         return needsCluster().schema(Success.class);
     }
 

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.cli;
 
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -40,5 +41,16 @@ public final class ListOptions {
                             Ids.decimal(id, "store id", "pdctl " + command + " " + flag + " 4,5")));
         }
         return ids;
+    }
+
+    /** Returns the value of {@code --sort}, which must be one of the orders, or null without it. */
+    public static String order(Invocation call, List<String> orders, String example) {
+        String order = call.option("--sort");
+        if (order != null && !orders.contains(order)) {
+            throw CtlException.usage(
+                    "invalid --sort '" + order + "': expected " + String.join(", ", orders),
+                    "for example: " + example);
+        }
+        return order;
     }
 }

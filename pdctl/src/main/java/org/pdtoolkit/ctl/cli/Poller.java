@@ -103,7 +103,7 @@ public record Poller(PdClient client, Duration limit, Consumer<String> progress)
             try {
                 return condition.get();
             } catch (CtlException e) {
-                boolean loading = e.hasStatus(500, 509) || e.is(Reason.MISSING_ROUTE);
+                boolean loading = e.hasStatus(500, 509) || e.isMissingRoute();
                 if ((e.exit() == ExitCode.FAILED && loading)
                         || e.is(Reason.SCHEDULER_NOT_STARTED)) {
                     return e.getMessage();

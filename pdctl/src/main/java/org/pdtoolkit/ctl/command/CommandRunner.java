@@ -186,7 +186,7 @@ public final class CommandRunner implements Session.Runner {
             call.run();
         } catch (CtlException e) {
             int empty = call.arguments().indexOf("");
-            if (empty >= 0 && e.is(Reason.MISSING_ROUTE)) {
+            if (empty >= 0 && e.isMissingRoute()) {
                 throw e.reworded(
                         e.exit(),
                         "argument %d of '%s' is empty"

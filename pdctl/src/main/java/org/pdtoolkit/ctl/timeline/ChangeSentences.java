@@ -18,6 +18,7 @@ import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.text.Words;
 
 /** Says in words what a successful audited request did, where a list of fields would not. */
 record ChangeSentences(Entry record) {
@@ -100,7 +101,7 @@ record ChangeSentences(Entry record) {
             }
         }
         if (record.is(OutageApi.END_MAINTENANCE)) {
-            return entered.isEmpty() ? "" : "ended the maintenance of " + stores(entered);
+            return entered.isEmpty() ? "" : "ended the maintenance of " + Words.allStores(entered);
         }
         List<String> named = AuditEvents.ids(AuditEvents.STORES, record.body());
         if (named.isEmpty()) {
@@ -109,15 +110,11 @@ record ChangeSentences(Entry record) {
         boolean renewed = entered.isEmpty() && record.note().isEmpty();
         return (renewed ? "renewed" : "began")
                 + " the maintenance of "
-                + stores(named)
+                + Words.allStores(named)
                 + " for "
                 + value("duration")
                 + (value("force").equals("true") ? ", with force" : "")
                 + (value("who").isEmpty() ? "" : ", as " + value("who"));
-    }
-
-    private static String stores(List<String> ids) {
-        return (ids.size() == 1 ? "store " : "stores ") + String.join(", ", ids);
     }
 
     /** Returns the changed object if only the request's body names it, or else an empty string. */

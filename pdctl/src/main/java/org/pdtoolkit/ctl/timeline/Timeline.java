@@ -27,7 +27,6 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -348,7 +347,7 @@ public final class Timeline {
     private static void addUnreadable(
             String what, CtlException failure, TimeRange period, List<Gap> gaps) {
         // pd-server lacks the route, and the gap for its whole history says so.
-        if (!failure.is(Reason.MISSING_ROUTE)) {
+        if (!failure.isMissingRoute()) {
             gaps.add(new Gap(period, "", "the " + what + " (" + failure.getMessage() + ")"));
         }
     }

@@ -221,7 +221,7 @@ public final class PdClient {
         } catch (InvalidJsonException e) {
             throw Json.invalid(e);
         } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 return null;
             }
             throw e;

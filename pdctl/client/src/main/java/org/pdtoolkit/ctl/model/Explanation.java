@@ -8,7 +8,6 @@ import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 
 /** A response of pd-node's explain endpoints. It is empty for an original PD, which lacks them. */
 public record Explanation(List<Finding> findings) {
@@ -22,7 +21,7 @@ public record Explanation(List<Finding> findings) {
         try {
             return new Explanation(client.get("get an explanation", route(kind, id)));
         } catch (CtlException e) {
-            if (e.exit() == ExitCode.NOT_FOUND || e.is(Reason.MISSING_ROUTE)) {
+            if (e.exit() == ExitCode.NOT_FOUND || e.isMissingRoute()) {
                 return new Explanation(List.of());
             }
             throw e;

@@ -8,7 +8,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 
 /**
  * The result of reading data that each member keeps for itself, such as its history.
@@ -57,6 +56,6 @@ public record MemberRead<T>(String member, T value, CtlException failure) {
 
     /** Returns whether the member lacks the route, as pd-server and older releases do. */
     public boolean unsupported() {
-        return failure != null && failure.is(Reason.MISSING_ROUTE);
+        return failure != null && failure.isMissingRoute();
     }
 }

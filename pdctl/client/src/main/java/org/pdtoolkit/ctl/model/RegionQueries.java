@@ -90,7 +90,7 @@ public final class RegionQueries {
                         page[0] = new Page(regions, counts.matched(), counts.unreported());
                     });
         } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
+            if (!e.isMissingRoute() && !e.is(Reason.NOT_IN_BUNDLE)) {
                 throw e;
             }
             return Optional.empty();

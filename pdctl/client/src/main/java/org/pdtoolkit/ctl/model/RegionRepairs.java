@@ -48,7 +48,7 @@ public record RegionRepairs(
         try {
             json = client.get("check the repairs", RegionApi.REPAIRS.query("examine=" + examine));
         } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
+            if (!e.isMissingRoute() && !e.is(Reason.NOT_IN_BUNDLE)) {
                 throw e;
             }
             String first =

@@ -40,7 +40,7 @@ public final class RegionRuns {
                     });
             return runs;
         } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
+            if (!e.isMissingRoute() && !e.is(Reason.NOT_IN_BUNDLE)) {
                 throw e;
             }
         }

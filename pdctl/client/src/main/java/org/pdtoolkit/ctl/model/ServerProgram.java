@@ -3,7 +3,6 @@ package org.pdtoolkit.ctl.model;
 import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 
 /** The program that the members of a cluster run. A cluster cannot mix the two programs. */
 public enum ServerProgram {
@@ -27,7 +26,7 @@ public enum ServerProgram {
             // it.
             client.callLocal("identify the server", RaftApi.IDENTITY);
         } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 return PD_SERVER;
             }
             // Only pd-node gives its errors a code.

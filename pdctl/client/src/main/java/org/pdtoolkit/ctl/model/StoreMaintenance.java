@@ -12,7 +12,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.store.Maintenance;
 
@@ -91,7 +90,7 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
             client.call("get the stores in maintenance", OutageApi.MAINTENANCE);
             return server;
         } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 return new EvictionMaintenance(client);
             }
             throw e;

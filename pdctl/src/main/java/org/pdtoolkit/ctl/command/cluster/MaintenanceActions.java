@@ -41,7 +41,7 @@ final class MaintenanceActions {
                         "compact",
                         "Discards the key history and" + " frees its space.",
                         MaintenanceActions::compact)
-                .writes()
+                .printsSuccess()
                 .confirmable()
                 .about(
                         "Compacts the key-value store to its current"
@@ -50,7 +50,7 @@ final class MaintenanceActions {
                                 + " lags behind must start again.")
                 .example("pdctl maintenance compact");
         group.subcommand("disarm", "Clears an alarm on all members.", MaintenanceActions::disarm)
-                .writes()
+                .printsSuccess()
                 .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
                 .about(
                         "Remove the cause first, as 'pdctl doctor' says;"
@@ -60,21 +60,21 @@ final class MaintenanceActions {
                         "clear-marker",
                         "Clears a marker that a restore left.",
                         MaintenanceActions::clearMarker)
-                .writes()
+                .printsSuccess()
                 .argument("NAME", String.join(" or ", MARKERS), MARKERS)
                 .example("pdctl maintenance clear-marker snapshot-recovering");
         group.subcommand(
                         "resume-checker",
                         "Resumes a paused checker.",
                         MaintenanceActions::resumeChecker)
-                .writes()
+                .printsSuccess()
                 .argument("NAME", "the checker, such as rule or merge", CHECKERS)
                 .example("pdctl maintenance resume-checker rule");
         group.subcommand(
                         "advance-tso",
                         "Advances timestamps to the" + " leader's clock.",
                         MaintenanceActions::advanceTso)
-                .writes()
+                .printsSuccess()
                 .confirmable()
                 .about(
                         "After the clock has jumped ahead, timestamps"

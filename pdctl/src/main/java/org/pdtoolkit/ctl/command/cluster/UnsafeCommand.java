@@ -74,7 +74,7 @@ public final class UnsafeCommand {
                         "delete-record",
                         "Deletes a stored record that the leader cannot read.",
                         UnsafeCommand::deleteRecord)
-                .writes()
+                .printsSuccess()
                 .confirmable()
                 .argument("PATH", "the record's path, as shown by 'pdctl doctor'")
                 .about(

@@ -65,7 +65,7 @@ final class DefaultSettings {
     static CommandNode reset() {
         return CommandNode.command(
                         "reset", "Resets a setting to its default.", DefaultSettings::reset)
-                .writes()
+                .printsSuccess()
                 .argument(
                         "KEY",
                         "the setting, with or without its section",

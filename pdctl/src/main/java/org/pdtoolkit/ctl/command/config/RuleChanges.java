@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.preview.Effect;
@@ -45,7 +44,7 @@ final class RuleChanges {
         try {
             call.client().get(RuleGroups.GET, RuleApi.BUNDLES).forEach(this::addBundle);
         } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE)) {
+            if (!e.isMissingRoute()) {
                 throw e;
             }
             known = false;

@@ -47,11 +47,11 @@ public final class ContextCommand {
                                         + " command.")
                         .example("pdctl context", "pdctl --context test member");
         command.subcommand("use", "Sets the default context.", ContextCommand::use)
-                .writes()
+                .printsSuccess()
                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                 .example("pdctl context use test");
         command.subcommand("add", "Adds a context.", ContextCommand::add)
-                .writes()
+                .printsSuccess()
                 .argument("NAME", "letters, digits, - and _")
                 .flag(PRODUCTION, "mark the cluster as production in the shell prompt")
                 .option(
@@ -75,7 +75,7 @@ public final class ContextCommand {
                         "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
                                 + " prod --production --confirm always");
         command.subcommand("remove", "Removes a context.", ContextCommand::remove)
-                .writes()
+                .printsSuccess()
                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                 .example("pdctl context remove test");
         return command;

@@ -267,7 +267,7 @@ final class ClusterCollector {
                     try {
                         new PdClient(leader).read("read it", route, body -> {});
                     } catch (CtlException e) {
-                        if (e.exit() != ExitCode.REFUSED && !e.is(Reason.MISSING_ROUTE)) {
+                        if (e.exit() != ExitCode.REFUSED && !e.isMissingRoute()) {
                             throw e;
                         }
                     }
@@ -294,7 +294,7 @@ final class ClusterCollector {
         }
         if (failure.is(Reason.NOT_BOOTSTRAPPED)) {
             contents.missing("stores, regions and scheduling", "no store has joined yet");
-        } else if (failure.is(Reason.MISSING_ROUTE)) {
+        } else if (failure.isMissingRoute()) {
             contents.missing(part, "the server does not provide this");
         } else if (exit != ExitCode.NOT_FOUND) {
             contents.missing(part, why);

@@ -30,7 +30,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.ServerProgram;
@@ -103,7 +102,7 @@ final class MemberCollector {
         } catch (CtlException e) {
             Cancellation.check();
             String why = e.getMessage();
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 why = pdServer ? "pd-server does not provide this" : "needs a later pd-node";
             }
             contents.missing(name + ": " + part, why);

@@ -18,7 +18,7 @@ final class GcCorrectCommand {
                         "correct",
                         "Lowers safe points that are ahead of the timestamps.",
                         GcCorrectCommand::correct)
-                .writes()
+                .printsSuccess()
                 .confirmable()
                 .flag("--force", "lower a GC safe point although stores may be running")
                 .about(

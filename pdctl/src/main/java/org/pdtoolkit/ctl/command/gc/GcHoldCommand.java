@@ -40,7 +40,7 @@ final class GcHoldCommand {
                         "release",
                         "Gives the stores the stored GC safe point again.",
                         GcHoldCommand::release)
-                .writes()
+                .printsSuccess()
                 .confirmable()
                 .flag("--force", "release although stores have not restarted")
                 .about(

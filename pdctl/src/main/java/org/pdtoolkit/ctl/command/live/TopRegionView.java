@@ -12,7 +12,6 @@ import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Sections;
@@ -70,7 +69,7 @@ final class TopRegionView implements TopView {
                     client.call("explain the region", SchedulingApi.EXPLAIN_REGION.at(id)).body();
             return ExplanationView.of(body);
         } catch (CtlException e) {
-            throw e.is(Reason.MISSING_ROUTE)
+            throw e.isMissingRoute()
                     ? new CtlException(e.exit(), "not available: only pd-node explains regions", "")
                     : e;
         }

@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.PeerLinks;
@@ -38,39 +37,38 @@ public final class WaitCommand {
     }
 
     public static CommandNode node() {
+        CommandNode ready =
+                limited(
+                                "ready",
+                                "Waits until there is a leader and all members" + " are healthy.",
+                                WaitCommand::ready,
+                                "pdctl wait ready --members 3")
+                        .option(
+                                MEMBERS,
+                                "N",
+                                "also wait until the cluster has at least N members",
+                                List.of("3", "5"))
+                        .flag(CAUGHT_UP, "also wait until each member could take over as leader")
+                        .about(
+                                "With --caught-up, pdctl connects to each"
+                                        + " member and checks that it has applied the log"
+                                        + ", has loaded the regions, and has"
+                                        + " been connected to every voter long"
+                                        + " enough for a membership change.");
+        CommandNode leader =
+                limited(
+                                "leader",
+                                "Waits until a member is the leader.",
+                                WaitCommand::leader,
+                                "pdctl wait leader pd2")
+                        .argument("NAME", "the member name", CompletionSource.MEMBERS)
+                        .about(
+                                "Transfers nothing. A higher leader priority"
+                                        + " takes effect within about a minute.");
         return CommandNode.group("wait", "Waits until the cluster reaches a given state.")
                 .about("Intended for scripts. Exits with 5 on timeout.")
-                .with(
-                        limited(
-                                        "ready",
-                                        "Waits until there is a leader and all members"
-                                                + " are healthy.",
-                                        WaitCommand::ready,
-                                        "pdctl wait ready --members 3")
-                                .option(
-                                        MEMBERS,
-                                        "N",
-                                        "also wait until the cluster has at least N members",
-                                        List.of("3", "5"))
-                                .flag(
-                                        CAUGHT_UP,
-                                        "also wait until each member could take over as leader")
-                                .about(
-                                        "With --caught-up, pdctl connects to each"
-                                                + " member and checks that it has applied the log"
-                                                + ", has loaded the regions, and has"
-                                                + " been connected to every voter long"
-                                                + " enough for a membership change."))
-                .with(
-                        limited(
-                                        "leader",
-                                        "Waits until a member is the leader.",
-                                        WaitCommand::leader,
-                                        "pdctl wait leader pd2")
-                                .argument("NAME", "the member name", CompletionSource.MEMBERS)
-                                .about(
-                                        "Transfers nothing. A higher leader priority"
-                                                + " takes effect within about a minute."))
+                .with(ready)
+                .with(leader)
                 .with(RestartWait.node())
                 .with(SchedulingWaits.idleNode())
                 .with(BalanceWait.node())
@@ -80,7 +78,7 @@ public final class WaitCommand {
     /** Returns a subcommand that has the {@code --wait} option. */
     static CommandNode limited(String name, String summary, Action action, String example) {
         return Poller.withWait(
-                        CommandNode.command(name, summary, action).writes(),
+                        CommandNode.command(name, summary, action).printsSuccess(),
                         "maximum time to wait, default 5m")
                 .example(example);
     }
@@ -98,19 +96,17 @@ public final class WaitCommand {
 
     private static void leader(Invocation call) {
         String name = call.argument(0);
-        await(
-                call,
-                client -> {
-                    Members members = client.members();
-                    if (!members.names().contains(name)) {
-                        return "there is no member named '" + name + "'";
-                    }
-                    if (members.leader().isEmpty()
-                            || !members.leader().equals(members.etcdLeader())) {
-                        return noLeader(members);
-                    }
-                    return members.leader().equals(name) ? "" : "the leader is " + members.leader();
-                });
+        await(call, client -> whyNotLeader(client.members(), name));
+    }
+
+    private static String whyNotLeader(Members members, String name) {
+        if (!members.names().contains(name)) {
+            return "there is no member named '" + name + "'";
+        }
+        if (members.leader().isEmpty() || !members.leader().equals(members.etcdLeader())) {
+            return noLeader(members);
+        }
+        return members.leader().equals(name) ? "" : "the leader is " + members.leader();
     }
 
     private static String noLeader(Members members) {
@@ -176,7 +172,7 @@ public final class WaitCommand {
                 throw e;
             }
             // An older pd-server has no such probe, and serves no request until it has caught up.
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 return "";
             }
             return e.exit() == ExitCode.CANNOT_CONNECT

@@ -44,7 +44,7 @@ final class AllocatorCommand {
                         "transfer",
                         "Moves a datacentre's allocator to a member.",
                         AllocatorCommand::transfer)
-                .writes()
+                .printsSuccess()
                 .argument("DC", "the datacentre")
                 .argument("NAME", "the target member", CompletionSource.MEMBERS)
                 .option("--wait", "DURATION", "how long to wait for the transfer, default 10s")

@@ -30,7 +30,7 @@ final class MemberPromotion {
     static CommandNode node() {
         return CommandNode.command(
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
-                .writes()
+                .printsSuccess()
                 .argument("NAME", "the learner's name", CompletionSource.LEARNERS)
                 .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");

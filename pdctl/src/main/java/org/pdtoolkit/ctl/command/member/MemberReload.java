@@ -22,7 +22,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -187,7 +186,7 @@ final class MemberReload {
     }
 
     private static Outcome failed(String name, CtlException cause) {
-        if (cause.is(Reason.MISSING_ROUTE)) {
+        if (cause.isMissingRoute()) {
             String message = name + " cannot reload: it is a pd-server";
             String hint = "restart the member";
             return new Outcome(name, "unsupported", null, CtlException.failed(message, hint));

@@ -48,21 +48,19 @@ final class MemberRemoval {
         CommandNode group =
                 CommandNode.group("delete", "Permanently removes a member from the cluster.");
         withConfirmation(
-                group.subcommand(
+                        group.subcommand(
                                 "name",
                                 "Removes a member by name.",
-                                call -> ifExists(call, MemberRemoval::byName))
-                        .argument("NAME", "the member name", CompletionSource.MEMBERS)
-                        .example("pdctl member delete name pd3"));
+                                call -> ifExists(call, MemberRemoval::byName)))
+                .argument("NAME", "the member name", CompletionSource.MEMBERS)
+                .example("pdctl member delete name pd3");
         withConfirmation(
-                group.subcommand(
+                        group.subcommand(
                                 "id",
                                 "Removes a member by id, even if it never started.",
-                                call -> ifExists(call, MemberRemoval::byId))
-                        .argument(
-                                "ID",
-                                "the member id, in decimal or in hex as" + " 'member' shows it")
-                        .example(EXAMPLE));
+                                call -> ifExists(call, MemberRemoval::byId)))
+                .argument("ID", "the member id, in decimal or in hex as" + " 'member' shows it")
+                .example(EXAMPLE);
         return group;
     }
 

@@ -51,7 +51,7 @@ public final class MigrateCommand {
                         .with(planNode());
         group.subcommand(
                         "record", "Saves the state that 'verify' compares.", MigrateCommand::record)
-                .writes()
+                .printsSuccess()
                 .argument("FILE", "the JSON file to create or replace")
                 .about("Allocates one timestamp and one id.")
                 .example("pdctl migrate record before.json");
@@ -104,7 +104,7 @@ public final class MigrateCommand {
                         "load-regions",
                         "Sends saved regions to the leader, for the script from 'plan'.",
                         call -> RegionTransfer.load(call, waitNanos(call)))
-                .writes()
+                .printsSuccess()
                 .argument("FILE", "the file from 'migrate save-regions'")
                 .option("--wait", "DURATION", "how long to wait for a leader and for the routes")
                 .about("Exits with 9 if the cluster serves, but some of the routes are missing.")
@@ -135,7 +135,7 @@ public final class MigrateCommand {
                                             setPriorities(call);
                                             return null;
                                         }))
-                .writes()
+                .printsSuccess()
                 .option("--wait", "DURATION", "how long to repeat while the leader changes")
                 .argument("FILE", "the file from 'migrate record'")
                 .varargs("NAME", "the members to leave out")

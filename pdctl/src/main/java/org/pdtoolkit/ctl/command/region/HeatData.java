@@ -19,7 +19,6 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -170,7 +169,7 @@ record HeatData(
                     new Request("get the load history", HistoryApi.HEAT.query(query)).local(),
                     body -> response[0] = parse(body));
         } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE)) {
+            if (!e.isMissingRoute()) {
                 throw e;
             }
             return new HeatResponse(HotRegionSamples.read(client, period), null);

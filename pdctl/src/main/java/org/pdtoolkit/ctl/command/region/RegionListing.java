@@ -71,7 +71,7 @@ final class RegionListing {
     private RegionListing(Invocation call, RegionFilter filters) {
         this.call = call;
         this.filters = filters;
-        order = order(call.option(SORT));
+        order = order(call);
         limit = limit(call);
         table = TableOption.read(call);
         lists = new RegionLists(call.client(SCAN_TIMEOUT), call.flag("--no-forward"));
@@ -114,15 +114,10 @@ final class RegionListing {
         }
     }
 
-    private static RegionOrder order(String text) {
-        if (text != null && !RegionMeasure.words().contains(text)) {
-            throw CtlException.usage(
-                    "invalid --sort '"
-                            + text
-                            + "': expected "
-                            + String.join(", ", RegionMeasure.words()),
-                    "for example: pdctl region --sort write --limit 3");
-        }
+    private static RegionOrder order(Invocation call) {
+        String text =
+                ListOptions.order(
+                        call, RegionMeasure.words(), "pdctl region --sort write --limit 3");
         return text == null ? null : RegionOrder.valueOf(text.toUpperCase(Locale.ROOT));
     }
 

@@ -21,7 +21,6 @@ import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.text.Durations;
@@ -224,7 +223,7 @@ public final class SchedulerCommand {
             call.client().call("remove the store from the scheduler", route);
         } catch (CtlException e) {
             // The scheduler's routes end with the scheduler, which ends with its last store.
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 throw CtlException.notFound(
                         name + " is not set on store " + store + ", or on any other store",
                         "'pdctl scheduler show' lists the running schedulers");
@@ -308,7 +307,7 @@ public final class SchedulerCommand {
             configure(call, name, action, words);
         } catch (CtlException e) {
             // A scheduler that is not running has no routes.
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 requireRunning(call, name);
             }
             throw e;

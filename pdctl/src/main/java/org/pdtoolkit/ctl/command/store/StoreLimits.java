@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.StoreStatus;
 
 /** {@code store limit}: shows and sets how many peers a store may add and remove per minute. */
@@ -173,7 +172,7 @@ final class StoreLimits {
         try {
             stores = StoreStatus.readListed(call.client());
         } catch (CtlException e) {
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 return;
             }
             throw e;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.StoreStatus;
 
@@ -19,12 +19,7 @@ record StoreListing(List<List<Map.Entry<String, String>>> selectors, String orde
     static final List<String> ORDERS = List.of("leaders", "regions", "used", "free");
 
     static StoreListing of(Invocation call) {
-        String order = call.option("--sort");
-        if (order != null && !ORDERS.contains(order)) {
-            throw CtlException.usage(
-                    "invalid --sort '" + order + "': expected " + String.join(", ", ORDERS),
-                    "for example: pdctl store --sort used");
-        }
+        String order = ListOptions.order(call, ORDERS, "pdctl store --sort used");
         return new StoreListing(
                 call.options(StoreSelection.LABEL).stream().map(StoreSelection::labels).toList(),
                 order);

@@ -60,7 +60,7 @@ final class StoreMaintenanceCommand {
                                 "begin",
                                 "Prepares stores for a stop.",
                                 StoreMaintenanceCommand::begin)
-                        .writes();
+                        .printsSuccess();
         MaintenanceSteps.addFlags(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .option(
@@ -85,7 +85,7 @@ final class StoreMaintenanceCommand {
         CommandNode node =
                 CommandNode.command(
                                 "end", "Returns stores to service.", StoreMaintenanceCommand::end)
-                        .writes();
+                        .printsSuccess();
         StoreSelection.addUnknownTiflashFlag(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")

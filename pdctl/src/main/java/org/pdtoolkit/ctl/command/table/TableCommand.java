@@ -77,15 +77,7 @@ public final class TableCommand {
     }
 
     private static void run(Invocation call) {
-        String order = call.option(SORT) == null ? TableList.ORDERS.get(0) : call.option(SORT);
-        if (!TableList.ORDERS.contains(order)) {
-            throw CtlException.usage(
-                    "invalid --sort '"
-                            + order
-                            + "': expected "
-                            + String.join(", ", TableList.ORDERS),
-                    "for example: pdctl table --sort write");
-        }
+        String order = ListOptions.order(call, TableList.ORDERS, "pdctl table --sort write");
         int limit = (int) ListOptions.limit(call, 0, "pdctl table --limit 100");
         TableOption.requireKeys(call);
         String text = call.arguments().isEmpty() || meansAll(call) ? "" : call.argument(0);
@@ -118,7 +110,7 @@ public final class TableCommand {
                             call.flag(PARTITIONS),
                             call.flag(INDEXES),
                             filter(call),
-                            order,
+                            order == null ? TableList.ORDERS.getFirst() : order,
                             limit));
         }
     }
