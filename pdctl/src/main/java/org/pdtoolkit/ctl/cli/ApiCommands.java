@@ -6,8 +6,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.Table;
@@ -27,7 +25,12 @@ public final class ApiCommands {
      * @param what describes the request in error messages, such as "get the members"
      */
     public static CommandNode node(String name, String summary, String what, Route<?> route) {
-        return CommandNode.command(name, summary, call -> show(call, what, route));
+        return CommandNode.command(name, summary, showing(what, route));
+    }
+
+    /** Returns the action that prints the response of a route. */
+    public static Action showing(String what, Route<?> route) {
+        return call -> show(call, what, route);
     }
 
     public static void show(Invocation call, String what, Route<?> route) {
@@ -70,9 +73,8 @@ public final class ApiCommands {
         try {
             return call.client().call("get the " + what, route).body() + "\n";
         } catch (CtlException e) {
-            throw e.is(Reason.MISSING_ROUTE)
-                    ? new CtlException(
-                            ExitCode.FAILED,
+            throw e.isMissingRoute()
+                    ? CtlException.failed(
                             "this server does not record " + what,
                             "the command needs pd-node; on pd-server, search the log")
                     : e;

@@ -21,10 +21,6 @@ import org.pdtoolkit.ctl.render.SafeText;
 public final class Confirmation {
     private Confirmation() {}
 
-    public static CommandNode flag(CommandNode node) {
-        return node.flag("-y", GlobalOptions.YES, "skip the confirmation prompt");
-    }
-
     public static boolean isRequired(Invocation call) {
         return !call.flag(GlobalOptions.YES)
                 && !call.flag(GlobalOptions.DRY_RUN)
@@ -132,16 +128,14 @@ public final class Confirmation {
             answer = console.askTerminal(head + warning + "\n" + question, true);
         }
         if (answer == null) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "confirmation is required (confirm = \"always\"), but there is no"
                             + " terminal; nothing was changed: "
                             + warning,
                     "pass --yes to confirm");
         }
         if (!answer.strip().equals(expected)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "not confirmed: nothing was changed",
                     "type " + expected + " at the prompt, or pass --yes");
         }

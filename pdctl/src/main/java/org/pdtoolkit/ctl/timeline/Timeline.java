@@ -27,7 +27,6 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ElectionText;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -209,8 +208,7 @@ public final class Timeline {
                 : new MemberRead<>(
                         read.member(),
                         null,
-                        new CtlException(
-                                ExitCode.CANNOT_CONNECT, actual + " responds at its address", ""));
+                        CtlException.cannotConnect(actual + " responds at its address", ""));
     }
 
     private List<String> notes(List<MemberRead<Covered>> reads, List<Gap> gaps) {
@@ -349,7 +347,7 @@ public final class Timeline {
     private static void addUnreadable(
             String what, CtlException failure, TimeRange period, List<Gap> gaps) {
         // pd-server lacks the route, and the gap for its whole history says so.
-        if (!failure.is(Reason.MISSING_ROUTE)) {
+        if (!failure.isMissingRoute()) {
             gaps.add(new Gap(period, "", "the " + what + " (" + failure.getMessage() + ")"));
         }
     }

@@ -2,6 +2,8 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A command failure with a message, a hint and an exit code.
@@ -65,6 +67,33 @@ public final class CtlException extends RuntimeException {
         return new CtlException(ExitCode.USAGE, message, hint);
     }
 
+    /** Returns the usage error for an argument that is not a valid {@code what}. */
+    public static CtlException invalid(String text, String what, String expected, String example) {
+        return usage(
+                "'" + text + "' is not a valid " + what + "; expected " + expected,
+                "for example: " + example);
+    }
+
+    public static CtlException failed(String message, String hint) {
+        return failed(message, hint, null);
+    }
+
+    public static CtlException failed(String message, String hint, Throwable cause) {
+        return new CtlException(ExitCode.FAILED, message, hint, cause);
+    }
+
+    public static CtlException refused(String message, String hint) {
+        return new CtlException(ExitCode.REFUSED, message, hint);
+    }
+
+    public static CtlException notFound(String message, String hint) {
+        return new CtlException(ExitCode.NOT_FOUND, message, hint);
+    }
+
+    public static CtlException cannotConnect(String message, String hint) {
+        return new CtlException(ExitCode.CANNOT_CONNECT, message, hint);
+    }
+
     /** Returns a copy with a more specific hint. */
     public CtlException withHint(String better) {
         return reworded(exit, getMessage(), better);
@@ -126,5 +155,22 @@ public final class CtlException extends RuntimeException {
     public String serverMessage() {
         String said = requests.isEmpty() ? "" : requests.get(0).serverMessage();
         return said.isEmpty() ? getMessage() : Failures.quoted(said);
+    }
+
+    /** Returns the result of a request, or nothing if it is null or the failure is expected. */
+    public static <T> Optional<T> tolerating(
+            Predicate<CtlException> expected, Supplier<T> request) {
+        try {
+            return Optional.ofNullable(request.get());
+        } catch (CtlException e) {
+            if (expected.test(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    public boolean isMissingRoute() {
+        return is(Reason.MISSING_ROUTE);
     }
 }

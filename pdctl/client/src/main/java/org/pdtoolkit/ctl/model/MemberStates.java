@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.MemberApi;
@@ -164,6 +165,10 @@ public record MemberStates(
         }
 
         Member with(Contact known, Long behind) {
+            return with(known, behind, raft);
+        }
+
+        private Member with(Contact known, Long behind, RaftState state) {
             return new Member(
                     id,
                     name,
@@ -177,33 +182,17 @@ public record MemberStates(
                     identity,
                     known,
                     behind,
-                    raft);
+                    state);
         }
 
         /** Returns the member with its whole Raft state, if it reports one. */
         public Member withRaft(Connection connection) {
-            PdClient client =
-                    reachable() ? new PdClient(connection.withEndpoints(endpoints())) : null;
-            RaftState state =
-                    client == null
-                            ? null
-                            : Cancellation.orElse(
-                                    () -> client.getLocal("get the Raft state", RaftApi.STATE),
-                                    null);
-            return new Member(
-                    id,
-                    name,
-                    peerUrls,
-                    clientUrls,
-                    learner,
-                    address,
-                    status,
-                    probe,
-                    failure,
-                    identity,
-                    contact,
-                    lag,
-                    state);
+            if (!reachable()) {
+                return with(contact, lag, null);
+            }
+            PdClient client = new PdClient(connection.withEndpoints(endpoints()));
+            Supplier<RaftState> read = () -> client.getLocal("get the Raft state", RaftApi.STATE);
+            return with(contact, lag, Cancellation.orElse(read, null));
         }
 
         /** Returns whether the member has reported its role, term and indexes. */
@@ -388,8 +377,7 @@ public record MemberStates(
         } catch (CtlException e) {
             return e;
         }
-        return new CtlException(
-                ExitCode.CANNOT_CONNECT,
+        return CtlException.cannotConnect(
                 "cannot get the members: no address returned a member list",
                 "retry when a member has finished starting");
     }
@@ -418,8 +406,7 @@ public record MemberStates(
         String label = member.name().isEmpty() ? member.id() : member.name();
         for (MemberReport other : found.reports()) {
             if (member.addresses().contains(other.source())) {
-                return new CtlException(
-                                ExitCode.CANNOT_CONNECT,
+                return CtlException.cannotConnect(
                                 other.source()
                                         + " is served by another member, with id "
                                         + other.identity().memberId(),
@@ -434,7 +421,7 @@ public record MemberStates(
             }
         }
         String why = member.name().isEmpty() ? "has never started" : "has no usable client URL";
-        return new CtlException(ExitCode.CANNOT_CONNECT, label + " " + why, "");
+        return CtlException.cannotConnect(label + " " + why, "");
     }
 
     /** Returns the members that vote, including those that have never started. */

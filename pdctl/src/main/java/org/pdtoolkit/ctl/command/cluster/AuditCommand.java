@@ -30,38 +30,40 @@ public final class AuditCommand {
     private AuditCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "audit", "Lists the audit records, newest first.", AuditCommand::list)
+        CommandNode audit =
+                CommandNode.command(
+                                "audit",
+                                "Lists the audit records, newest first.",
+                                AuditCommand::list)
+                        .readsBundle()
+                        .schema(Entry[].class)
+                        .option(
+                                "--limit",
+                                "N",
+                                "number of records, default 20",
+                                List.of("20", "100", "2000"))
+                        .about(
+                                "pd-node records the last 2,000 HTTP writes, administrative gRPC calls"
+                                        + " and denied requests. pd-node/docs/HTTP-API.md describes the"
+                                        + " fields"
+                                        + " and limits.")
+                        .example(EXAMPLE);
+        audit.subcommand(
+                        "show",
+                        "Shows one record, with the old and new values.",
+                        AuditCommand::show)
                 .readsBundle()
-                .schema(Entry[].class)
-                .option(
-                        "--limit",
-                        "N",
-                        "number of records, default 20",
-                        List.of("20", "100", "2000"))
-                .about(
-                        "pd-node records the last 2,000 HTTP writes, administrative gRPC calls"
-                                + " and denied requests. pd-node/docs/HTTP-API.md describes the"
-                                + " fields"
-                                + " and limits.")
-                .example(EXAMPLE)
-                .with(
-                        CommandNode.command(
-                                        "show",
-                                        "Shows one record, with the old and new values.",
-                                        AuditCommand::show)
-                                .readsBundle()
-                                .schema(Entry.class)
-                                .optional("NUMBER", "the record number; default: the newest", null)
-                                .example(SHOW))
-                .with(
-                        CommandNode.command(
-                                        "verify",
-                                        "Checks that no record was edited or deleted.",
-                                        AuditCommand::verify)
-                                .readsBundle()
-                                .schema(Success.class)
-                                .example("pdctl audit verify"));
+                .schema(Entry.class)
+                .optional("NUMBER", "the record number; default: the newest", null)
+                .example(SHOW);
+        audit.subcommand(
+                        "verify",
+                        "Checks that no record was edited or deleted.",
+                        AuditCommand::verify)
+                .readsBundle()
+                .schema(Success.class)
+                .example("pdctl audit verify");
+        return audit;
     }
 
     private static String fetch(Invocation call, String query) {
@@ -111,10 +113,8 @@ public final class AuditCommand {
                 Json.parse(fetchEvenIfStale(call, number == 0 ? "1" : "1&before=" + (number + 1)));
         List<Entry> found = AuditEvents.entries(tree);
         if (found.isEmpty() || (number != 0 && found.getFirst().number() != number)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
-                    "audit record not found",
-                    "'pdctl audit' lists the retained records");
+            throw CtlException.notFound(
+                    "audit record not found", "'pdctl audit' lists the retained records");
         }
         call.show(
                 new TabularResponse(
@@ -126,8 +126,7 @@ public final class AuditCommand {
         List<Entry> all = AuditEvents.entries(Json.parse(fetch(call, "" + Integer.MAX_VALUE)));
         List<Entry> broken = all.stream().filter(record -> !record.intact()).toList();
         if (!broken.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     broken.size()
                             + " of "
                             + all.size()

@@ -20,7 +20,6 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.SchedulingPause;
-import org.pdtoolkit.ctl.render.Success;
 
 /** The subcommands of {@code maintenance} that resolve findings of {@code doctor}. */
 final class MaintenanceActions {
@@ -38,68 +37,54 @@ final class MaintenanceActions {
     private MaintenanceActions() {}
 
     static CommandNode addTo(CommandNode group) {
-        return group.with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                        "compact",
-                                                        "Discards the key history and"
-                                                                + " frees its space.",
-                                                        MaintenanceActions::compact)
-                                                .needsCluster()
-                                                .schema(Success.class))
-                                .about(
-                                        "Compacts the key-value store to its current"
-                                                + " revision, then defragments one member at a"
-                                                + " time. Current values are kept. A watcher that"
-                                                + " lags behind must start again.")
-                                .example("pdctl maintenance compact"))
-                .with(
-                        CommandNode.command(
-                                        "disarm",
-                                        "Clears an alarm on all members.",
-                                        MaintenanceActions::disarm)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
-                                .about(
-                                        "Remove the cause first, as 'pdctl doctor' says;"
-                                                + " otherwise the alarm is raised again.")
-                                .example("pdctl maintenance disarm NOSPACE"))
-                .with(
-                        CommandNode.command(
-                                        "clear-marker",
-                                        "Clears a marker that a restore left.",
-                                        MaintenanceActions::clearMarker)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", String.join(" or ", MARKERS), MARKERS)
-                                .example("pdctl maintenance clear-marker snapshot-recovering"))
-                .with(
-                        CommandNode.command(
-                                        "resume-checker",
-                                        "Resumes a paused checker.",
-                                        MaintenanceActions::resumeChecker)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "the checker, such as rule or merge", CHECKERS)
-                                .example("pdctl maintenance resume-checker rule"))
-                .with(
-                        Confirmation.flag(
-                                        CommandNode.command(
-                                                        "advance-tso",
-                                                        "Advances timestamps to the"
-                                                                + " leader's clock.",
-                                                        MaintenanceActions::advanceTso)
-                                                .needsCluster()
-                                                .schema(Success.class))
-                                .about(
-                                        "After the clock has jumped ahead, timestamps"
-                                                + " hardly follow it, because the jump may be a"
-                                                + " fault. Run this command once you know that the"
-                                                + " clock is right. It cannot be undone, and is"
-                                                + " refused if this machine's clock disagrees with"
-                                                + " the leader's.")
-                                .example("pdctl maintenance advance-tso"));
+        group.subcommand(
+                        "compact",
+                        "Discards the key history and" + " frees its space.",
+                        MaintenanceActions::compact)
+                .printsSuccess()
+                .confirmable()
+                .about(
+                        "Compacts the key-value store to its current"
+                                + " revision, then defragments one member at a"
+                                + " time. Current values are kept. A watcher that"
+                                + " lags behind must start again.")
+                .example("pdctl maintenance compact");
+        group.subcommand("disarm", "Clears an alarm on all members.", MaintenanceActions::disarm)
+                .printsSuccess()
+                .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
+                .about(
+                        "Remove the cause first, as 'pdctl doctor' says;"
+                                + " otherwise the alarm is raised again.")
+                .example("pdctl maintenance disarm NOSPACE");
+        group.subcommand(
+                        "clear-marker",
+                        "Clears a marker that a restore left.",
+                        MaintenanceActions::clearMarker)
+                .printsSuccess()
+                .argument("NAME", String.join(" or ", MARKERS), MARKERS)
+                .example("pdctl maintenance clear-marker snapshot-recovering");
+        group.subcommand(
+                        "resume-checker",
+                        "Resumes a paused checker.",
+                        MaintenanceActions::resumeChecker)
+                .printsSuccess()
+                .argument("NAME", "the checker, such as rule or merge", CHECKERS)
+                .example("pdctl maintenance resume-checker rule");
+        group.subcommand(
+                        "advance-tso",
+                        "Advances timestamps to the" + " leader's clock.",
+                        MaintenanceActions::advanceTso)
+                .printsSuccess()
+                .confirmable()
+                .about(
+                        "After the clock has jumped ahead, timestamps"
+                                + " hardly follow it, because the jump may be a"
+                                + " fault. Run this command once you know that the"
+                                + " clock is right. It cannot be undone, and is"
+                                + " refused if this machine's clock disagrees with"
+                                + " the leader's.")
+                .example("pdctl maintenance advance-tso");
+        return group;
     }
 
     private static String oneOf(Invocation call, String what, List<String> values) {
@@ -194,13 +179,10 @@ final class MaintenanceActions {
         String method = "etcdserverpb.KV/Compact";
         GrpcDryRun.stopBefore(
                 call, "compact", method, "{\"revision\":\"" + revision + "\",\"physical\":true}");
-        try {
-            grpc.change("compact", method, new ProtoMessage().with(1, revision).with(2, 1));
-        } catch (CtlException e) {
-            if (!e.is(Reason.REVISION_COMPACTED)) {
-                throw e;
-            }
-        }
+        ProtoMessage request = new ProtoMessage().with(1, revision).with(2, 1);
+        CtlException.tolerating(
+                e -> e.is(Reason.REVISION_COMPACTED),
+                () -> grpc.change("compact", method, request));
         // The leader goes last, because etcd serves no requests while it defragments.
         List<MemberStates.Member> order =
                 states.reachable().stream()
@@ -233,8 +215,7 @@ final class MaintenanceActions {
                         .probe();
         if (clock.errorMillis() < 0
                 || Math.abs(clock.offsetMillis()) > clock.errorMillis() + 1_000) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "cannot advance the timestamps: the leader's clock and this machine's disagree",
                     "correct the clocks first; 'pdctl doctor' shows the offsets");
         }

@@ -14,10 +14,8 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterConfig;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.schedule.option.Setting;
 
@@ -67,8 +65,7 @@ final class DefaultSettings {
     static CommandNode reset() {
         return CommandNode.command(
                         "reset", "Resets a setting to its default.", DefaultSettings::reset)
-                .needsCluster()
-                .schema(Success.class)
+                .printsSuccess()
                 .argument(
                         "KEY",
                         "the setting, with or without its section",
@@ -139,8 +136,7 @@ final class DefaultSettings {
                 .map(SettingValues.Setting::path)
                 .orElseThrow(() ->
                         ConfigChange.withSuggestion(
-                                new CtlException(
-                                        ExitCode.FAILED,
+                                CtlException.failed(
                                         "unknown setting '" + key + "', or one without a default",
                                         ""),
                                 known,

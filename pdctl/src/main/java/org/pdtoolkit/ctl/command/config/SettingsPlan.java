@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.preview.Effect;
@@ -96,7 +95,7 @@ final class SettingsPlan {
         SettingChanges settings = new SettingChanges(file, live, this);
         StoreChanges stores = new StoreChanges(file, live, this, settings, otherCluster);
         new PlacementChanges(file, live, this, settings, stores).plan();
-        new SchedulerChanges(file, live, this).plan();
+        new SchedulerChanges(file, live, this).addSteps();
         MemberChanges.plan(file, live.members(), this, otherCluster);
         steps.sort(Comparator.comparing(Step::stage));
     }
@@ -148,7 +147,7 @@ final class SettingsPlan {
 
     private CtlException refusal(Located at, String message, String hint) {
         String placed = file.source().error(at, message, hint).getMessage();
-        return new CtlException(ExitCode.REFUSED, placed, hint);
+        return CtlException.refused(placed, hint);
     }
 
     void note(String text) {

@@ -54,13 +54,13 @@ final class TemporaryCommands {
     }
 
     static CommandNode delete() {
-        return Confirmation.flag(
-                        CommandNode.command(
-                                        "temporary",
-                                        "Ends temporary settings and pauses before they expire.",
-                                        TemporaryCommands::clear)
-                                .needsCluster()
-                                .schema(Ended.class))
+        return CommandNode.command(
+                        "temporary",
+                        "Ends temporary settings and pauses before they expire.",
+                        TemporaryCommands::clear)
+                .needsCluster()
+                .schema(Ended.class)
+                .confirmable()
                 .varargs("NAME...", "names from 'pdctl config show temporary'")
                 .flag(ALL, "end all temporary settings and pauses")
                 .about(
@@ -134,7 +134,7 @@ final class TemporaryCommands {
 
     private static Table table(List<Item> items, Instant now) {
         if (items.isEmpty()) {
-            return new Table(List.of(), List.of(List.of("No temporary settings or pauses.")));
+            return Table.ofRow("No temporary settings or pauses.");
         }
         List<List<String>> rows = new ArrayList<>();
         for (Item item : items) {
@@ -181,8 +181,7 @@ final class TemporaryCommands {
         }
         for (String name : call.arguments()) {
             if (!names.contains(name) && !values.containsKey(name)) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+                throw CtlException.notFound(
                         "there is no temporary setting or pause '"
                                 + name
                                 + "'; nothing was changed",
@@ -202,14 +201,9 @@ final class TemporaryCommands {
         Confirmation.ask(
                 call, "a running backup, restore or import may depend on " + all, "delete");
         for (Request request : requests) {
-            try {
-                call.client().call(request);
-            } catch (CtlException e) {
-                // A dry run ends each request in this way, after it has printed the request.
-                if (e.exit() != ExitCode.OK) {
-                    throw e;
-                }
-            }
+            // A dry run ends each request with the exit code OK, after it has printed the request.
+            CtlException.tolerating(
+                    e -> e.exit() == ExitCode.OK, () -> call.client().call(request));
         }
         if (!call.isDryRun()) {
             awaitExpiry(call.client(), names);

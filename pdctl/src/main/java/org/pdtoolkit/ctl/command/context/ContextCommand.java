@@ -22,7 +22,6 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.WriteWatch;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.BomText;
@@ -35,57 +34,51 @@ public final class ContextCommand {
     private ContextCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "context",
-                        "Lists and manages contexts (named clusters).",
-                        ContextCommand::list)
-                .needsCluster()
-                .schema(Context[].class)
+        CommandNode command =
+                CommandNode.command(
+                                "context",
+                                "Lists and manages contexts (named clusters).",
+                                ContextCommand::list)
+                        .needsCluster()
+                        .schema(Context[].class)
+                        .about(
+                                "A context stores a cluster's addresses and TLS files in"
+                                        + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
+                                        + " command.")
+                        .example("pdctl context", "pdctl --context test member");
+        command.subcommand("use", "Sets the default context.", ContextCommand::use)
+                .printsSuccess()
+                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
+                .example("pdctl context use test");
+        command.subcommand("add", "Adds a context.", ContextCommand::add)
+                .printsSuccess()
+                .argument("NAME", "letters, digits, - and _")
+                .flag(PRODUCTION, "mark the cluster as production in the shell prompt")
+                .option(
+                        CONFIRM,
+                        "WHEN",
+                        "when destructive commands need confirmation:"
+                                + " terminal (default) or always")
                 .about(
-                        "A context stores a cluster's addresses and TLS files in"
-                                + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
-                                + " command.")
-                .example("pdctl context", "pdctl --context test member")
-                .with(
-                        CommandNode.command("use", "Sets the default context.", ContextCommand::use)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
-                                .example("pdctl context use test"))
-                .with(
-                        CommandNode.command("add", "Adds a context.", ContextCommand::add)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "letters, digits, - and _")
-                                .flag(
-                                        PRODUCTION,
-                                        "mark the cluster as production in the shell prompt")
-                                .option(
-                                        CONFIRM,
-                                        "WHEN",
-                                        "when destructive commands need confirmation:"
-                                                + " terminal (default) or always")
-                                .about(
-                                        "Saves the addresses, TLS files and user given"
-                                                + " on the same command line. With --user and no"
-                                                + " --password-file, asks for the password and"
-                                                + " saves it in a file that only you can read.",
-                                        "With --confirm always, destructive commands ask"
-                                                + " on the terminal even in a pipe or script, and"
-                                                + " need --yes where there is no terminal. Use it"
-                                                + " for production.",
-                                        "With --production or --confirm always, also reads and"
-                                                + " saves the cluster id, so that both apply at"
-                                                + " every address of the cluster.")
-                                .example(
-                                        "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
-                                                + " prod --production --confirm always"))
-                .with(
-                        CommandNode.command("remove", "Removes a context.", ContextCommand::remove)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
-                                .example("pdctl context remove test"));
+                        "Saves the addresses, TLS files and user given"
+                                + " on the same command line. With --user and no"
+                                + " --password-file, asks for the password and"
+                                + " saves it in a file that only you can read.",
+                        "With --confirm always, destructive commands ask"
+                                + " on the terminal even in a pipe or script, and"
+                                + " need --yes where there is no terminal. Use it"
+                                + " for production.",
+                        "With --production or --confirm always, also reads and"
+                                + " saves the cluster id, so that both apply at"
+                                + " every address of the cluster.")
+                .example(
+                        "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
+                                + " prod --production --confirm always");
+        command.subcommand("remove", "Removes a context.", ContextCommand::remove)
+                .printsSuccess()
+                .argument("NAME", "the context name", CompletionSource.CONTEXTS)
+                .example("pdctl context remove test");
+        return command;
     }
 
     private static void list(Invocation call) {
@@ -152,9 +145,7 @@ public final class ContextCommand {
                 BomText.append(file, clusterId(call, name));
             }
         } catch (IOException e) {
-            throw CtlException.usage(
-                    "cannot write the configuration file: " + e.getMessage(),
-                    "check the file's permissions and the free disk space");
+            throw cannotWrite(e);
         }
         WriteWatch.record(true);
         call.success(Map.of("context", name, "file", file.toString()));
@@ -174,9 +165,7 @@ public final class ContextCommand {
                 Files.deleteIfExists(PasswordFile.of(file, name));
             }
         } catch (IOException e) {
-            throw CtlException.usage(
-                    "cannot write the configuration file: " + e.getMessage(),
-                    "check the file's permissions and the free disk space");
+            throw cannotWrite(e);
         }
         if (!removed) {
             throw CtlException.usage(
@@ -195,10 +184,7 @@ public final class ContextCommand {
 
     private static String section(Invocation call, String name) {
         Connection connection = call.settings().connection();
-        List<String> urls = new ArrayList<>();
-        for (Endpoint endpoint : connection.endpoints()) {
-            urls.add(endpoint.toString());
-        }
+        List<String> urls = connection.endpoints().stream().map(Endpoint::toString).toList();
         StringBuilder text = new StringBuilder("\n[contexts." + name + "]\n");
         add(text, "pd", String.join(",", urls));
         add(text, "cacert", absolute(connection.cacert()));
@@ -290,5 +276,11 @@ public final class ContextCommand {
                     List.of("NAME", "USE", "KIND", "CONFIRM", "PD"),
                     contexts.stream().map(Context::row).toList());
         }
+    }
+
+    private static CtlException cannotWrite(IOException cause) {
+        return CtlException.usage(
+                "cannot write the configuration file: " + cause.getMessage(),
+                "check the file's permissions and the free disk space");
     }
 }

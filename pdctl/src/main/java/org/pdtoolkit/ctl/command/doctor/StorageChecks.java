@@ -21,7 +21,7 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** Checks the members' alarms, storage quota and free disk space. */
-final class StorageChecks {
+record StorageChecks(ClusterView cluster, Commands commands, CheckReport report) {
     private static final String ALARMS = "alarms";
     private static final String QUOTA = "quota";
     private static final String DATA_DIR = "data-dir";
@@ -45,18 +45,8 @@ final class StorageChecks {
     private static final Pattern ALARM =
             Pattern.compile("(?:memberID:(\\d+) +)?(?:alarm:|ALARM )(NOSPACE|CORRUPT)");
 
-    private final ClusterView cluster;
-    private final Commands commands;
-    private final CheckReport report;
-
     /** An active alarm. The member id is 0 if the member is not known. */
     private record Alarm(String type, String memberId) {}
-
-    StorageChecks(ClusterView cluster, Commands commands, CheckReport report) {
-        this.cluster = cluster;
-        this.commands = commands;
-        this.report = report;
-    }
 
     /** Reports the members with damaged storage. Call first, because that causes other findings. */
     void damage() {
@@ -228,6 +218,10 @@ final class StorageChecks {
                 cluster.states().members().stream()
                         .filter(each -> each.id().equals(alarm.memberId()))
                         .findFirst();
+        String name = member.map(Member::label).orElse("");
+        String differs =
+                "the CORRUPT alarm is raised: the data of %s differs from the other members'%s"
+                        .formatted(name, effect);
         if (alarm.memberId().equals("0")) {
             report.failed(
                     ALARMS,
@@ -246,16 +240,12 @@ final class StorageChecks {
         } else if (cluster.states().onlyCopyOf(member.get()).isPresent()) {
             report.failed(
                     ALARMS,
-                    "the CORRUPT alarm is raised for " + member.get().label() + effect,
+                    "the CORRUPT alarm is raised for " + name + effect,
                     MembershipChecks.DAMAGE_FIRST);
         } else if (!cluster.runs(ServerProgram.PD_NODE)) {
-            String name = member.get().label();
             report.failed(
                     ALARMS,
-                    "the CORRUPT alarm is raised: the data of "
-                            + name
-                            + " differs from the other members'"
-                            + effect,
+                    differs,
                     "stop "
                             + name
                             + ", clear the alarm and remove the member; then move its data-dir"
@@ -263,7 +253,6 @@ final class StorageChecks {
                     disarm,
                     commands.pdctl("member delete id", alarm.memberId()));
         } else {
-            String name = member.get().label();
             List<String> steps = new ArrayList<>(Commands.onHost(member.get(), STOP));
             if (!steps.isEmpty()) {
                 steps.add(disarm);
@@ -272,10 +261,7 @@ final class StorageChecks {
             report.add(
                     ALARMS,
                     Verdict.FAILED,
-                    "the CORRUPT alarm is raised: the data of "
-                            + name
-                            + " differs from the other members'"
-                            + effect,
+                    differs,
                     "stop "
                             + name
                             + ", clear the alarm, and replace the data of "

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.pdtoolkit.api.RegionApi;
-import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.api.SchedulingApi.Finding;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -87,9 +86,8 @@ final class SchedulingWaits {
                         .findFirst()
                         .orElse(call.argument(1));
         if (!STATES.contains(state)) {
-            throw CtlException.usage(
-                    "'" + state + "' is not a valid state; expected Up, Offline or Tombstone",
-                    "for example: pdctl wait store 4 Tombstone");
+            throw CtlException.invalid(
+                    state, "state", "Up, Offline or Tombstone", "pdctl wait store 4 Tombstone");
         }
         SchedulingWaits waits = new SchedulingWaits();
         WaitCommand.await(call, client -> waits.whyNotInState(client, id, state));
@@ -182,7 +180,7 @@ final class SchedulingWaits {
     }
 
     private String whyNotIdle(PdClient client) {
-        int busy = client.get("get the operators", SchedulingApi.OPERATORS).size();
+        int busy = client.operators().size();
         return whyNotRepaired(client, busy);
     }
 

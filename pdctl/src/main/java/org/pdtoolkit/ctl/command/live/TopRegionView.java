@@ -11,9 +11,7 @@ import org.pdtoolkit.ctl.cli.ExplanationView;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Sections;
@@ -60,8 +58,7 @@ final class TopRegionView implements TopView {
     private static TopRegions.Row region(PdClient client, String id) {
         Region found = RegionScan.byId(client, id);
         if (found == null) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND, "PD does not know the region; it may have been merged", "");
+            throw CtlException.notFound("PD does not know the region; it may have been merged", "");
         }
         return TopRegions.Row.of(found);
     }
@@ -72,7 +69,7 @@ final class TopRegionView implements TopView {
                     client.call("explain the region", SchedulingApi.EXPLAIN_REGION.at(id)).body();
             return ExplanationView.of(body);
         } catch (CtlException e) {
-            throw e.is(Reason.MISSING_ROUTE)
+            throw e.isMissingRoute()
                     ? new CtlException(e.exit(), "not available: only pd-node explains regions", "")
                     : e;
         }

@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.units.GoDuration;
@@ -32,28 +30,26 @@ final class AllocatorCommand {
     private AllocatorCommand() {}
 
     static CommandNode node() {
-        return CommandNode.command(
-                        "allocators",
-                        "Shows the local TSO allocator of each datacentre.",
-                        AllocatorCommand::show)
-                .readsBundle()
-                .schema(Allocators.class)
-                .about("Local allocators exist only if enable-local-tso is set on the members.")
-                .example("pdctl tso allocators", "pdctl tso allocators -o table")
-                .with(
-                        CommandNode.command(
-                                        "transfer",
-                                        "Moves a datacentre's allocator to a member.",
-                                        AllocatorCommand::transfer)
-                                .needsCluster()
-                                .schema(Success.class)
-                                .argument("DC", "the datacentre")
-                                .argument("NAME", "the target member", CompletionSource.MEMBERS)
-                                .option(
-                                        "--wait",
-                                        "DURATION",
-                                        "how long to wait for the transfer, default 10s")
-                                .example("pdctl tso allocators transfer dc-1 pd2"));
+        CommandNode command =
+                CommandNode.command(
+                                "allocators",
+                                "Shows the local TSO allocator of each datacentre.",
+                                AllocatorCommand::show)
+                        .readsBundle()
+                        .schema(Allocators.class)
+                        .about(
+                                "Local allocators exist only if enable-local-tso is set on the members.")
+                        .example("pdctl tso allocators", "pdctl tso allocators -o table");
+        command.subcommand(
+                        "transfer",
+                        "Moves a datacentre's allocator to a member.",
+                        AllocatorCommand::transfer)
+                .printsSuccess()
+                .argument("DC", "the datacentre")
+                .argument("NAME", "the target member", CompletionSource.MEMBERS)
+                .option("--wait", "DURATION", "how long to wait for the transfer, default 10s")
+                .example("pdctl tso allocators transfer dc-1 pd2");
+        return command;
     }
 
     private static void show(Invocation call) {
@@ -71,8 +67,7 @@ final class AllocatorCommand {
         PdClient client = call.client();
         Members before = client.members();
         if (!before.tsoAllocatorLeaders().containsKey(datacentre)) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "datacentre '" + datacentre + "' has no local TSO allocator",
                     "'pdctl tso allocators' lists the allocators");
         }
@@ -159,14 +154,11 @@ final class AllocatorCommand {
         }
 
         private List<String> membersIn(String datacentre) {
-            List<String> names = new ArrayList<>();
-            for (MemberApi.Member member : members.members()) {
-                if (member.dcLocation().equals(datacentre)) {
-                    names.add(member.name());
-                }
-            }
-            Collections.sort(names);
-            return names;
+            return members.members().stream()
+                    .filter(member -> member.dcLocation().equals(datacentre))
+                    .map(MemberApi.Member::name)
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -23,16 +23,16 @@ public final class MemberCommand {
     private MemberCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.command(
-                        "member", "Shows the members and the leader.", MemberCommand::show)
-                .collected()
-                .example("pdctl member", "pdctl member -o table")
-                .with(
-                        CommandNode.group("leader", "Shows or transfers the leadership.")
-                                .with(showLeader())
-                                .with(LeaderTransfer.resignNode())
-                                .with(LeaderTransfer.transferNode()))
-                .with(ElectionsCommand.node())
+        CommandNode command =
+                CommandNode.command(
+                                "member", "Shows the members and the leader.", MemberCommand::show)
+                        .collected()
+                        .example("pdctl member", "pdctl member -o table");
+        command.subgroup("leader", "Shows or transfers the leadership.")
+                .with(showLeader())
+                .with(LeaderTransfer.resignNode())
+                .with(LeaderTransfer.transferNode());
+        return command.with(ElectionsCommand.node())
                 .with(MemberRemoval.node())
                 .with(priority())
                 .with(MemberList.node())
@@ -126,11 +126,11 @@ public final class MemberCommand {
         } catch (NumberFormatException e) {
             // Fall through to the usage error below, which quotes the user's input.
         }
-        throw CtlException.usage(
-                "'"
-                        + text
-                        + "' is not a valid leader priority; expected a number, such as 10 or -1",
-                "for example: pdctl member leader_priority pd1 10");
+        throw CtlException.invalid(
+                text,
+                "leader priority",
+                "a number, such as 10 or -1",
+                "pdctl member leader_priority pd1 10");
     }
 
     /** Returns the names of the learners that have started. */

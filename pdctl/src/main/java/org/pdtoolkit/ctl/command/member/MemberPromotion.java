@@ -11,14 +11,12 @@ import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
-import org.pdtoolkit.ctl.render.Success;
 
 /** {@code member promote}: makes a learner a voter, once it has started and caught up. */
 final class MemberPromotion {
@@ -32,8 +30,7 @@ final class MemberPromotion {
     static CommandNode node() {
         return CommandNode.command(
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
-                .needsCluster()
-                .schema(Success.class)
+                .printsSuccess()
                 .argument("NAME", "the learner's name", CompletionSource.LEARNERS)
                 .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");
@@ -56,8 +53,7 @@ final class MemberPromotion {
                             return over;
                         });
         if (!obstacle.isEmpty()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "cannot promote " + name + ": " + obstacle,
                     "check that the learner is running and read its log, or raise --wait");
         }

@@ -45,31 +45,27 @@ final class MemberRemoval {
     private MemberRemoval() {}
 
     static CommandNode node() {
-        return CommandNode.group("delete", "Permanently removes a member from the cluster.")
-                .with(
-                        withConfirmation(
-                                CommandNode.command(
-                                                "name",
-                                                "Removes a member by name.",
-                                                call -> ifExists(call, MemberRemoval::byName))
-                                        .argument(
-                                                "NAME", "the member name", CompletionSource.MEMBERS)
-                                        .example("pdctl member delete name pd3")))
-                .with(
-                        withConfirmation(
-                                CommandNode.command(
-                                                "id",
-                                                "Removes a member by id, even if it never started.",
-                                                call -> ifExists(call, MemberRemoval::byId))
-                                        .argument(
-                                                "ID",
-                                                "the member id, in decimal or in hex as"
-                                                        + " 'member' shows it")
-                                        .example(EXAMPLE)));
+        CommandNode group =
+                CommandNode.group("delete", "Permanently removes a member from the cluster.");
+        withConfirmation(
+                        group.subcommand(
+                                "name",
+                                "Removes a member by name.",
+                                call -> ifExists(call, MemberRemoval::byName)))
+                .argument("NAME", "the member name", CompletionSource.MEMBERS)
+                .example("pdctl member delete name pd3");
+        withConfirmation(
+                        group.subcommand(
+                                "id",
+                                "Removes a member by id, even if it never started.",
+                                call -> ifExists(call, MemberRemoval::byId)))
+                .argument("ID", "the member id, in decimal or in hex as" + " 'member' shows it")
+                .example(EXAMPLE);
+        return group;
     }
 
     private static CommandNode withConfirmation(CommandNode node) {
-        return Confirmation.flag(node)
+        return node.confirmable()
                 .flag(IF_EXISTS, "succeed if there is no such member")
                 .flag(NO_WAIT, "do not wait until TiDB knows another voter")
                 .about(
@@ -154,7 +150,7 @@ final class MemberRemoval {
         if (needsLookup(call)) {
             review(
                     call,
-                    members(call).members().stream()
+                    call.client().members().members().stream()
                             .filter(member -> !name.isEmpty() && member.name().equals(name))
                             .findFirst()
                             .orElseThrow(() -> unknownName(call, name)),
@@ -176,7 +172,7 @@ final class MemberRemoval {
         if (needsLookup(call)) {
             review(
                     call,
-                    members(call).members().stream()
+                    call.client().members().members().stream()
                             .filter(m -> m.id().equals(id))
                             .findFirst()
                             .orElseThrow(() -> unknownId(typed)),
@@ -191,13 +187,9 @@ final class MemberRemoval {
         call.success(Map.of("member_id", id));
     }
 
-    private static Members members(Invocation call) {
-        return call.client().members();
-    }
-
     /** Suggests no similar name, because that would be the name of a working member. */
     private static CtlException unknownName(Invocation call, String name) {
-        Members members = members(call);
+        Members members = call.client().members();
         String unstarted =
                 members.members().stream()
                         .filter(member -> member.name().isEmpty())
@@ -213,8 +205,7 @@ final class MemberRemoval {
     }
 
     private static CtlException unknownId(String typed) {
-        return new CtlException(
-                ExitCode.NOT_FOUND,
+        return CtlException.notFound(
                 "there is no member with the id " + typed,
                 "'pdctl member' lists the members; write a hex id that has no letters"
                         + " with the prefix 0x");
@@ -226,7 +217,7 @@ final class MemberRemoval {
 
     /** Describes the removal, and then either checks it for a dry run or asks for confirmation. */
     private static void review(Invocation call, MemberApi.Member member, String expected) {
-        Members members = members(call);
+        Members members = call.client().members();
         String who = member.name().isEmpty() ? "a member that never started" : member.name();
         String effect =
                 who

@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Success;
 
 /** {@code tiup}: makes TiUP install pd-toolkit as its component {@code pd} (ADR 0028). */
@@ -28,46 +27,42 @@ public final class TiupCommand {
     private TiupCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("tiup", "Makes TiUP deploy and upgrade pd-node.")
-                .about("Runs on TiUP's control machine, and sends no request to PD.")
-                .with(
-                        CommandNode.command(
-                                        "publish",
-                                        "Publishes pd-toolkit to your own TiUP mirror.",
-                                        TiupCommand::publish)
-                                .needsCluster()
-                                .schema(Published.class)
-                                .argument(
-                                        "FILE", "pd-toolkit's TiUP package", CompletionSource.FILES)
-                                .option(
-                                        OWNER_KEY,
-                                        "FILE",
-                                        "the private key of the owner of pd",
-                                        CompletionSource.FILES)
-                                .flag(REPLACE, "replace another build of the same version")
-                                .option(
-                                        PIN,
-                                        "CLUSTER",
-                                        "also pin a cluster that is patched with FILE")
-                                .about(
-                                        "Publishes the package to the current mirror as"
-                                                + " the component pd, with the"
-                                                + " toolkit's version, and prints the"
-                                                + " topology lines that pin it. With"
-                                                + " the pin,"
-                                                + " 'tiup cluster deploy', 'scale-out'"
-                                                + " and 'upgrade' install pd-node.",
-                                        "The default key is the one that 'tiup mirror"
-                                                + " clone' has written into the mirror,"
-                                                + " or else TiUP's own. --pin edits the"
-                                                + " cluster's meta.yaml and restarts"
-                                                + " nothing."
-                                                + " Exits with 7 if the mirror has"
-                                                + " another build of this version.")
-                                .example(
-                                        "pdctl tiup publish pd-toolkit-0.11.0-tiup.tar.gz",
-                                        "pdctl tiup publish"
-                                                + " pd-toolkit-0.11.0-tiup.tar.gz --pin tidb"));
+        CommandNode group =
+                CommandNode.group("tiup", "Makes TiUP deploy and upgrade pd-node.")
+                        .about("Runs on TiUP's control machine, and sends no request to PD.");
+        group.subcommand(
+                        "publish",
+                        "Publishes pd-toolkit to your own TiUP mirror.",
+                        TiupCommand::publish)
+                .needsCluster()
+                .schema(Published.class)
+                .argument("FILE", "pd-toolkit's TiUP package", CompletionSource.FILES)
+                .option(
+                        OWNER_KEY,
+                        "FILE",
+                        "the private key of the owner of pd",
+                        CompletionSource.FILES)
+                .flag(REPLACE, "replace another build of the same version")
+                .option(PIN, "CLUSTER", "also pin a cluster that is patched with FILE")
+                .about(
+                        "Publishes the package to the current mirror as"
+                                + " the component pd, with the"
+                                + " toolkit's version, and prints the"
+                                + " topology lines that pin it. With"
+                                + " the pin,"
+                                + " 'tiup cluster deploy', 'scale-out'"
+                                + " and 'upgrade' install pd-node.",
+                        "The default key is the one that 'tiup mirror"
+                                + " clone' has written into the mirror,"
+                                + " or else TiUP's own. --pin edits the"
+                                + " cluster's meta.yaml and restarts"
+                                + " nothing."
+                                + " Exits with 7 if the mirror has"
+                                + " another build of this version.")
+                .example(
+                        "pdctl tiup publish pd-toolkit-0.11.0-tiup.tar.gz",
+                        "pdctl tiup publish" + " pd-toolkit-0.11.0-tiup.tar.gz --pin tidb");
+        return group;
     }
 
     /** Returns the hidden {@code migrate pin}. */
@@ -129,8 +124,7 @@ public final class TiupCommand {
     private static boolean needsPublishing(
             Invocation call, Tiup tiup, String mirror, TiupPackage archive) {
         if (mirror.matches("https?://tiup-mirrors\\.pingcap\\.com/?")) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "TiUP uses PingCAP's mirror, to which you cannot publish",
                     "create your own with 'tiup mirror clone DIR VERSION', and run"
                             + " 'tiup mirror set DIR'");
@@ -139,8 +133,7 @@ public final class TiupCommand {
         if (published.equals(Optional.of(archive.sha256()))) {
             return false;
         } else if (published.isPresent() && !call.flag(REPLACE)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     mirror
                             + " has another build of pd "
                             + archive.version()
@@ -159,8 +152,7 @@ public final class TiupCommand {
         requireComponentPd(cluster);
         if (!cluster.isPatchedWith(archive)
                 && !cluster.toolkitPin().equals(Optional.of(archive.version()))) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "the cluster " + name + " is not patched with " + archive.file(),
                     "if it runs pd-node, run 'tiup cluster patch' with this package and --overwrite"
                             + " first. If it runs pd-server, see 'pdctl migrate'");
@@ -170,8 +162,7 @@ public final class TiupCommand {
     static void requireComponentPd(TiupCluster cluster) {
         Optional<String> source = cluster.otherSource();
         if (source.isPresent()) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "TiUP installs the members from the component "
                             + source.get()
                             + ", not from pd",
@@ -204,8 +195,7 @@ public final class TiupCommand {
         }
         // TiUP exits with 0 after printing its usage.
         if (!tiup.isPublished(archive)) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     mirror + " does not list the package after 'tiup mirror publish'",
                     "check the mirror with 'tiup list pd'");
         }
@@ -263,8 +253,7 @@ public final class TiupCommand {
         requireComponentPd(cluster);
         TiupPackage archive = TiupPackage.read(file);
         if (!tiup.isPublished(archive)) {
-            throw new CtlException(
-                    ExitCode.REFUSED,
+            throw CtlException.refused(
                     "TiUP's mirror does not have this package as pd " + archive.version(),
                     "publish the package to your own mirror, before or after the move");
         }

@@ -18,9 +18,7 @@ import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -171,7 +169,7 @@ record HeatData(
                     new Request("get the load history", HistoryApi.HEAT.query(query)).local(),
                     body -> response[0] = parse(body));
         } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE)) {
+            if (!e.isMissingRoute()) {
                 throw e;
             }
             return new HeatResponse(HotRegionSamples.read(client, period), null);
@@ -186,8 +184,7 @@ record HeatData(
             HistoryApi.Heat heat = ApiJson.read(HistoryApi.Heat.class, json);
             return new HeatResponse(heat.resolved(), heat.coverage());
         } catch (JsonProcessingException | IllegalArgumentException | InvalidJsonException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "the load history is malformed: "
                             + e.getMessage().lines().findFirst().orElse(""),
                     "check that the address is a PD client URL, or that the bundle is unchanged",

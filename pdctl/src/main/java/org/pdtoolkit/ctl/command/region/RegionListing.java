@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -72,7 +71,7 @@ final class RegionListing {
     private RegionListing(Invocation call, RegionFilter filters) {
         this.call = call;
         this.filters = filters;
-        order = order(call.option(SORT));
+        order = order(call);
         limit = limit(call);
         table = TableOption.read(call);
         lists = new RegionLists(call.client(SCAN_TIMEOUT), call.flag("--no-forward"));
@@ -108,23 +107,17 @@ final class RegionListing {
                 new RegionSorter(listing.order, listing.limit, RegionSorter.MEMORY_BYTES)) {
             listing.show(sorter);
         } catch (IOException | UncheckedIOException e) {
-            throw new CtlException(
-                    ExitCode.FAILED,
+            throw CtlException.failed(
                     "cannot keep the regions in a temporary file: " + e.getMessage(),
                     "set TMPDIR to a directory with more space, or add a filter or --limit",
                     e);
         }
     }
 
-    private static RegionOrder order(String text) {
-        if (text != null && !RegionMeasure.words().contains(text)) {
-            throw CtlException.usage(
-                    "invalid --sort '"
-                            + text
-                            + "': expected "
-                            + String.join(", ", RegionMeasure.words()),
-                    "for example: pdctl region --sort write --limit 3");
-        }
+    private static RegionOrder order(Invocation call) {
+        String text =
+                ListOptions.order(
+                        call, RegionMeasure.words(), "pdctl region --sort write --limit 3");
         return text == null ? null : RegionOrder.valueOf(text.toUpperCase(Locale.ROOT));
     }
 

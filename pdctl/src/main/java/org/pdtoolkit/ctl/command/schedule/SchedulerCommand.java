@@ -20,9 +20,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.text.Durations;
@@ -77,55 +75,37 @@ public final class SchedulerCommand {
     private SchedulerCommand() {}
 
     public static CommandNode node() {
-        return CommandNode.group("scheduler", "Lists, adds, removes and configures schedulers.")
-                .with(
-                        CommandNode.command("show", "Lists the schedulers.", SchedulerCommand::show)
-                                .collected("--status paused", "--status disabled")
-                                .option(
-                                        "--status",
-                                        "STATUS",
-                                        "filter by status: paused or disabled")
-                                .flag(
-                                        "-t",
-                                        "--timestamp",
-                                        "with --status: show the pause and resume times")
-                                .example(
-                                        "pdctl scheduler show",
-                                        "pdctl scheduler show --status paused"))
-                .with(add())
-                .with(
-                        CommandNode.command(
-                                        "remove", "Removes a scheduler.", SchedulerCommand::remove)
-                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
-                                .example("pdctl scheduler remove " + EVICT))
-                .with(
-                        CommandNode.command("pause", "Pauses a scheduler.", SchedulerCommand::pause)
-                                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
-                                .argument(
-                                        "DURATION",
-                                        "seconds, or a duration such as 10m",
-                                        List.of("10m", "1h"))
-                                .example(
-                                        "pdctl scheduler pause balance-leader-scheduler 10m",
-                                        "pdctl scheduler pause all 600"))
-                .with(
-                        CommandNode.command(
-                                        "resume",
-                                        "Resumes a paused scheduler.",
-                                        call -> delay(call, "0"))
-                                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
-                                .example(
-                                        "pdctl scheduler resume balance-leader-scheduler",
-                                        "pdctl scheduler resume all"))
-                .with(config())
-                .with(
-                        CommandNode.command(
-                                        "describe",
-                                        "Shows a scheduler's status, including why it is idle.",
-                                        SchedulerCommand::describe)
-                                .readsBundle()
-                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
-                                .example("pdctl scheduler describe balance-region-scheduler"));
+        CommandNode group =
+                CommandNode.group("scheduler", "Lists, adds, removes and configures schedulers.");
+        group.subcommand("show", "Lists the schedulers.", SchedulerCommand::show)
+                .collected("--status paused", "--status disabled")
+                .option("--status", "STATUS", "filter by status: paused or disabled")
+                .flag("-t", "--timestamp", "with --status: show the pause and resume times")
+                .example("pdctl scheduler show", "pdctl scheduler show --status paused");
+        group.with(add());
+        group.subcommand("remove", "Removes a scheduler.", SchedulerCommand::remove)
+                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
+                .example("pdctl scheduler remove " + EVICT);
+        group.subcommand("pause", "Pauses a scheduler.", SchedulerCommand::pause)
+                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
+                .argument("DURATION", "seconds, or a duration such as 10m", List.of("10m", "1h"))
+                .example(
+                        "pdctl scheduler pause balance-leader-scheduler 10m",
+                        "pdctl scheduler pause all 600");
+        group.subcommand("resume", "Resumes a paused scheduler.", call -> delay(call, "0"))
+                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
+                .example(
+                        "pdctl scheduler resume balance-leader-scheduler",
+                        "pdctl scheduler resume all");
+        group.with(config());
+        group.subcommand(
+                        "describe",
+                        "Shows a scheduler's status, including why it is idle.",
+                        SchedulerCommand::describe)
+                .readsBundle()
+                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
+                .example("pdctl scheduler describe balance-region-scheduler");
+        return group;
     }
 
     private static void show(Invocation call) {
@@ -137,9 +117,8 @@ public final class SchedulerCommand {
         status = status.toLowerCase(Locale.ROOT);
         if (!status.equals("paused") && !status.equals("disabled")) {
             // PD would list every scheduler, as if all of them had this status.
-            throw CtlException.usage(
-                    "'" + status + "' is not a valid status; expected paused or disabled",
-                    "for example: pdctl scheduler show --status paused");
+            throw CtlException.invalid(
+                    status, "status", "paused or disabled", "pdctl scheduler show --status paused");
         }
         String query = "status=" + status + (call.flag("--timestamp") ? "&timestamp=true" : "");
         plain(call, SchedulingApi.SCHEDULERS.query(query));
@@ -156,34 +135,25 @@ public final class SchedulerCommand {
     private static CommandNode add() {
         CommandNode add = CommandNode.group("add", "Adds a scheduler.");
         PLAIN.forEach((name, summary) ->
-                add.with(
-                        CommandNode.command(
-                                        name, summary, call -> create(call, Map.of("name", name)))
-                                .example("pdctl scheduler add " + name)));
+                add.subcommand(name, summary, call -> create(call, Map.of("name", name)))
+                        .example("pdctl scheduler add " + name));
         RangeSchedulers.addTo(add);
-        return add.with(forStore(EVICT, "Evicts all leaders from a store."))
-                .with(forStore(GRANT, "Transfers leaders to a store."))
-                .with(
-                        CommandNode.command(
-                                        "shuffle-hot-region-scheduler",
-                                        "Moves hot regions at random, for testing.",
-                                        SchedulerCommand::addShuffleHot)
-                                .optional(
-                                        "LIMIT",
-                                        "maximum concurrent operators, default 1",
-                                        List.of())
-                                .example("pdctl scheduler add shuffle-hot-region-scheduler 2"))
-                .with(
-                        CommandNode.command(
-                                        GRANT_HOT,
-                                        "Keeps hot regions on the given stores.",
-                                        SchedulerCommand::addGrantHot)
-                                .argument(
-                                        "LEADER",
-                                        "the store for the leaders",
-                                        CompletionSource.STORES)
-                                .argument("PEERS", "the stores for the peers, comma-separated")
-                                .example("pdctl scheduler add grant-hot-region-scheduler 1 2,3"));
+        add.with(forStore(EVICT, "Evicts all leaders from a store."))
+                .with(forStore(GRANT, "Transfers leaders to a store."));
+        add.subcommand(
+                        "shuffle-hot-region-scheduler",
+                        "Moves hot regions at random, for testing.",
+                        SchedulerCommand::addShuffleHot)
+                .optional("LIMIT", "maximum concurrent operators, default 1", List.of())
+                .example("pdctl scheduler add shuffle-hot-region-scheduler 2");
+        add.subcommand(
+                        GRANT_HOT,
+                        "Keeps hot regions on the given stores.",
+                        SchedulerCommand::addGrantHot)
+                .argument("LEADER", "the store for the leaders", CompletionSource.STORES)
+                .argument("PEERS", "the stores for the peers, comma-separated")
+                .example("pdctl scheduler add grant-hot-region-scheduler 1 2,3");
+        return add;
     }
 
     static void create(Invocation call, Map<String, ?> body) {
@@ -201,18 +171,21 @@ public final class SchedulerCommand {
      * handles all stores, so the scheduler is created only if it is not running yet.
      */
     private static void addStore(Invocation call, String name, String store) {
-        Map<String, Object> body = new TreeMap<>();
-        body.put("name", name);
-        body.put("store_id", storeId(store));
-        if (call.client().get("get the schedulers", SchedulingApi.SCHEDULERS).contains(name)) {
-            WriteResults.post(
-                    call,
-                    "add the store to the scheduler",
-                    SchedulingApi.SET_CONFIG.at(name),
-                    body);
+        Map<String, Object> body = storeBody(name, store);
+        if (call.client().schedulers().contains(name)) {
+            extend(call, name, body);
         } else {
             create(call, body);
         }
+    }
+
+    private static Map<String, Object> storeBody(String name, String store) {
+        return new TreeMap<>(Map.of("name", name, "store_id", storeId(store)));
+    }
+
+    private static void extend(Invocation call, String name, Map<String, Object> body) {
+        WriteResults.post(
+                call, "add the store to the scheduler", SchedulingApi.SET_CONFIG.at(name), body);
     }
 
     private static JsonNumber storeId(String text) {
@@ -220,11 +193,8 @@ public final class SchedulerCommand {
     }
 
     private static void addShuffleHot(Invocation call) {
-        List<String> words = call.arguments();
-        Map<String, Object> body = new TreeMap<>();
-        body.put("name", "shuffle-hot-region-scheduler");
-        body.put("limit", limit(words.isEmpty() ? "1" : words.get(0)));
-        create(call, body);
+        JsonNumber limit = limit(call.arguments().isEmpty() ? "1" : call.argument(0));
+        create(call, new TreeMap<>(Map.of("name", "shuffle-hot-region-scheduler", "limit", limit)));
     }
 
     private static void addGrantHot(Invocation call) {
@@ -253,9 +223,8 @@ public final class SchedulerCommand {
             call.client().call("remove the store from the scheduler", route);
         } catch (CtlException e) {
             // The scheduler's routes end with the scheduler, which ends with its last store.
-            if (e.is(Reason.MISSING_ROUTE)) {
-                throw new CtlException(
-                        ExitCode.NOT_FOUND,
+            if (e.isMissingRoute()) {
+                throw CtlException.notFound(
                         name + " is not set on store " + store + ", or on any other store",
                         "'pdctl scheduler show' lists the running schedulers");
             }
@@ -267,21 +236,22 @@ public final class SchedulerCommand {
     private static void pause(Invocation call) {
         String seconds = Durations.inSeconds(call.argument(1));
         if (!seconds.matches(POSITIVE)) {
-            throw CtlException.usage(
-                    "'"
-                            + call.argument(1)
-                            + "' is not a valid number of seconds; expected a positive integer,"
-                            + " or whole seconds with a unit",
-                    "for example: pdctl scheduler pause balance-leader-scheduler 10m");
+            throw CtlException.invalid(
+                    call.argument(1),
+                    "number of seconds",
+                    "a positive integer, or whole seconds with a unit",
+                    "pdctl scheduler pause balance-leader-scheduler 10m");
         }
         delay(call, seconds);
     }
 
     private static JsonNumber limit(String text) {
         if (!text.matches(POSITIVE)) {
-            throw CtlException.usage(
-                    "'" + text + "' is not a valid limit; expected a positive integer",
-                    "for example: pdctl scheduler add shuffle-hot-region-scheduler 2");
+            throw CtlException.invalid(
+                    text,
+                    "limit",
+                    "a positive integer",
+                    "pdctl scheduler add shuffle-hot-region-scheduler 2");
         }
         return new JsonNumber(text);
     }
@@ -327,18 +297,17 @@ public final class SchedulerCommand {
                     default -> false;
                 };
         if (!complete) {
-            throw CtlException.usage(
-                    "'"
-                            + String.join(" ", words)
-                            + "' is not a valid action; expected show, set KEY VALUE, add-store"
-                            + " ID, delete-store ID, show-roles or set-roles ROLES",
-                    "for example: pdctl scheduler config " + name + " set batch 8");
+            throw CtlException.invalid(
+                    String.join(" ", words),
+                    "action",
+                    "show, set KEY VALUE, add-store ID, delete-store ID, show-roles or set-roles ROLES",
+                    "pdctl scheduler config " + name + " set batch 8");
         }
         try {
             configure(call, name, action, words);
         } catch (CtlException e) {
             // A scheduler that is not running has no routes.
-            if (e.is(Reason.MISSING_ROUTE)) {
+            if (e.isMissingRoute()) {
                 requireRunning(call, name);
             }
             throw e;
@@ -363,15 +332,9 @@ public final class SchedulerCommand {
                         body);
             }
             case "add-store" -> {
-                Map<String, Object> body = new TreeMap<>();
-                body.put("name", name);
-                body.put("store_id", storeId(words.get(1)));
+                Map<String, Object> body = storeBody(name, words.get(1));
                 requireRunning(call, name);
-                WriteResults.post(
-                        call,
-                        "add the store to the scheduler",
-                        SchedulingApi.SET_CONFIG.at(name),
-                        body);
+                extend(call, name, body);
             }
             case "delete-store" -> {
                 String store = storeId(words.get(1)).text();
@@ -416,7 +379,7 @@ public final class SchedulerCommand {
     }
 
     private static void requireRunning(Invocation call, String name) {
-        List<String> running = call.client().get("get the schedulers", SchedulingApi.SCHEDULERS);
+        List<String> running = call.client().schedulers();
         if (running.contains(name)) {
             return;
         }
@@ -429,7 +392,7 @@ public final class SchedulerCommand {
         } else if (!meant.isEmpty()) {
             hint = "did you mean '" + meant + "'?";
         }
-        throw new CtlException(ExitCode.NOT_FOUND, "there is no scheduler " + name, hint);
+        throw CtlException.notFound("there is no scheduler " + name, hint);
     }
 
     /**

@@ -100,8 +100,7 @@ final class OkToStopCommand {
         for (Cause cause : Cause.values()) {
             hint = first.is(cause) ? hint(cause, first, verdict.stores().size()) : hint;
         }
-        return new CtlException(
-                ExitCode.REFUSED,
+        return CtlException.refused(
                 (verdict.undecided()
                                 ? "not known yet whether it is ok to stop "
                                 : "not ok to stop ")
@@ -188,13 +187,10 @@ final class OkToStopCommand {
                                         OutageVerdict.storeNames(verdict.stores()),
                                         verdict.affected(),
                                         verdict.regions());
-                return new Table(
-                        List.of(),
-                        List.of(
-                                List.of(
-                                        verdict.drState().isEmpty()
-                                                ? text
-                                                : text + "; dr-auto-sync: " + verdict.drState())));
+                return Table.ofRow(
+                        verdict.drState().isEmpty()
+                                ? text
+                                : text + "; dr-auto-sync: " + verdict.drState());
             }
             List<List<String>> rows = new ArrayList<>();
             for (OutageVerdict.Problem problem : verdict.problems()) {

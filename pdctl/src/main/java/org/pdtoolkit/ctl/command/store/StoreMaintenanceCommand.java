@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.api.Unsigned;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
@@ -21,7 +22,6 @@ import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
 import org.pdtoolkit.ctl.model.StoreStatus;
-import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Durations;
 import org.pdtoolkit.ctl.text.Times;
@@ -60,8 +60,7 @@ final class StoreMaintenanceCommand {
                                 "begin",
                                 "Prepares stores for a stop.",
                                 StoreMaintenanceCommand::begin)
-                        .needsCluster()
-                        .schema(Success.class);
+                        .printsSuccess();
         MaintenanceSteps.addFlags(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .option(
@@ -86,8 +85,7 @@ final class StoreMaintenanceCommand {
         CommandNode node =
                 CommandNode.command(
                                 "end", "Returns stores to service.", StoreMaintenanceCommand::end)
-                        .needsCluster()
-                        .schema(Success.class);
+                        .printsSuccess();
         StoreSelection.addUnknownTiflashFlag(StoreSelection.addTo(node));
         return Poller.withWait(node, WAIT)
                 .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")
@@ -153,7 +151,7 @@ final class StoreMaintenanceCommand {
                             item.who()));
         }
         return rows.isEmpty()
-                ? new Table(List.of(), List.of(List.of("no store is in maintenance")))
+                ? Table.ofRow("no store is in maintenance")
                 : new Table(
                         List.of("ID", "STATE", "LEADERS", "RESTARTED", "BEGUN", "EXPIRES", "BY"),
                         rows);
@@ -203,7 +201,7 @@ final class StoreMaintenanceCommand {
                 OutageVerdict.storeNames(ids)
                         + " may stop now; afterwards, run: "
                         + steps.command("store maintenance end", ids));
-        call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
+        call.success(Map.of("store_ids", ids.stream().map(JsonNumber::unsigned).toList()));
     }
 
     private static boolean mayRenew(Invocation call, Entry entry, String who) {
@@ -305,6 +303,6 @@ final class StoreMaintenanceCommand {
         if (!call.flag(NOW)) {
             steps.awaitSync();
         }
-        call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
+        call.success(Map.of("store_ids", ids.stream().map(JsonNumber::unsigned).toList()));
     }
 }

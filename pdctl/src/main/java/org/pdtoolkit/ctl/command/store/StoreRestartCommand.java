@@ -50,7 +50,8 @@ final class StoreRestartCommand {
                         CompletionSource.LABELS)
                 .flag(RESUME, "continue the last restart after a failure");
         Poller.withWait(node, "maximum time for COMMAND or a wait, default 10m");
-        return Confirmation.flag(MaintenanceSteps.addFlags(node))
+        return MaintenanceSteps.addFlags(node)
+                .confirmable()
                 .about(
                         "Runs COMMAND for each given store, or for all, during a"
                                 + " maintenance, with STORE_ID, STORE_ADDRESS, STORE_HOST,"
@@ -150,8 +151,7 @@ final class StoreRestartCommand {
         if (key != null
                 && !call.flag(RESUME)
                 && stores.stream().noneMatch(store -> store.labels().containsKey(key))) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
+            throw CtlException.notFound(
                     "none of the stores has the label " + key,
                     "'pdctl label' lists the labels; without "
                             + BY
