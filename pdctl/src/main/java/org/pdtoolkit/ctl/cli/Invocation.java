@@ -63,7 +63,7 @@ public final class Invocation {
                         || settings.format() == Format.JSON
                         || settings.format() == Format.JSONL
                         || settings.format() == Format.YAML;
-        try (WriteWatch _ = watched ? WriteWatch.start() : null) {
+        try (WriteWatch _ = WriteWatch.start(watched)) {
             line.action().run(this);
             output.finish();
         }

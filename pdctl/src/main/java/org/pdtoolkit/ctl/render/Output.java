@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.WriteWatch;
 
 /**
  * Prints the results of one command in the selected format. A command may print several results.
@@ -50,6 +51,11 @@ public final class Output {
         }
     }
 
+    private static Object tree(View view) {
+        Object tree = view.tree();
+        return isSuccess(tree) ? WriteWatch.describe(tree) : tree;
+    }
+
     private static boolean isSuccess(Object tree) {
         return "success".equals(Json.fields(tree).get("status"));
     }
@@ -60,7 +66,7 @@ public final class Output {
         if (format == Format.TABLE || human && console.tty().out()) {
             console.writeStyled(picture(view));
         } else {
-            console.data(jq == null ? text(view) : filtered(jq.apply(view.tree())));
+            console.data(jq == null ? text(view) : filtered(jq.apply(tree(view))));
         }
         first = false;
     }
@@ -84,7 +90,7 @@ public final class Output {
     private String picture(View view) {
         Colors paint = console.paint();
         if (jq != null || !headers) {
-            Table table = jq == null ? view.table() : Table.of(jq.apply(view.tree()));
+            Table table = jq == null ? view.table() : Table.of(jq.apply(tree(view)));
             Table shown = headers ? table : new Table(List.of(), table.rows());
             return shown.text(console.tty().columns(), paint);
         }
@@ -94,9 +100,9 @@ public final class Output {
     private String text(View view) {
         return switch (format == null ? Format.RAW : format) {
             case RAW -> view.raw();
-            case JSON -> Json.pretty(view.tree());
-            case JSONL -> lines(Records.of(view.tree()));
-            case YAML -> yaml(view.tree());
+            case JSON -> Json.pretty(tree(view));
+            case JSONL -> lines(Records.of(tree(view)));
+            case YAML -> yaml(tree(view));
             case CSV, TSV -> fields(view.tree());
             case TABLE -> throw new IllegalStateException("tables are rendered separately");
         };

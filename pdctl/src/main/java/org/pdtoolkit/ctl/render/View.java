@@ -42,7 +42,7 @@ public interface View {
 
             @Override
             public Object tree() {
-                return Json.parse(raw);
+                return WriteWatch.describe(Json.parse(raw));
             }
         };
     }
@@ -62,7 +62,7 @@ public interface View {
                 Map<String, Object> tree = new java.util.LinkedHashMap<>();
                 tree.put("status", "success");
                 tree.putAll(details);
-                WriteWatch.changed().ifPresent(changed -> tree.put("changed", changed));
+
                 return tree;
             }
 

@@ -30,5 +30,8 @@ public record EventRecord(
             @Doc("a change has changes; a gap has until and reason") Map<String, ?> details) {}
 
     /** The keys of a region at the time of the event. */
-    public record Range(JsonNumber region, String startKey, String endKey) {}
+    public record Range(
+            @Doc(value = "null for the keys of a rule", type = "integer, null") JsonNumber region,
+            String startKey,
+            String endKey) {}
 }

@@ -244,7 +244,9 @@ public final class TimelinePrinter {
 
         private static EventRecord.Range range(TimelineEvent.KeyRange range) {
             return new EventRecord.Range(
-                    new JsonNumber(range.region()), range.start(), range.end());
+                    range.region().isEmpty() ? null : new JsonNumber(range.region()),
+                    range.start(),
+                    range.end());
         }
     }
 

@@ -1,7 +1,8 @@
 package org.pdtoolkit.ctl.client;
 
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -10,6 +11,7 @@ import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.api.AuditApi;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.KeyspaceApi;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.api.Route;
@@ -34,10 +36,10 @@ public final class WriteWatch implements AutoCloseable {
 
     private WriteWatch() {}
 
-    /** Watches the writes of the current thread until the watch is closed. */
-    public static WriteWatch start() {
+    /** Watches, or ignores, the writes of the current thread until the watch is closed. */
+    public static WriteWatch start(boolean enabled) {
         WriteWatch watch = new WriteWatch();
-        OF_THREAD.set(watch);
+        OF_THREAD.set(enabled ? watch : null);
         return watch;
     }
 
@@ -46,11 +48,15 @@ public final class WriteWatch implements AutoCloseable {
         OF_THREAD.set(outer);
     }
 
-    /** Returns whether the command has changed anything; empty if it is no write, or unwatched. */
-    public static Optional<Boolean> changed() {
-        return Optional.ofNullable(OF_THREAD.get())
-                .filter(watch -> watch.sawChange || watch.sawNoChange)
-                .map(watch -> watch.sawChange);
+    /** Adds the field {@code changed} to a result, if the command has written and is watched. */
+    public static Object describe(Object result) {
+        WriteWatch watch = OF_THREAD.get();
+        if (watch == null || !(watch.sawChange || watch.sawNoChange) || !(result instanceof Map)) {
+            return result;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>(Json.fields(result));
+        fields.putIfAbsent("changed", watch.sawChange);
+        return fields;
     }
 
     /** Records that the command has found its work done, and needs no write for it. */
@@ -177,6 +183,9 @@ public final class WriteWatch implements AutoCloseable {
                 GcApi.END_HOLD)) {
             // A GET of the same path shows the state.
             return trees(client, Route.of("GET", write.path()));
+        } else if (is(write, KeyspaceApi.SET_CONFIG, KeyspaceApi.SET_STATE)) {
+            String name = KeyspaceApi.SET_STATE.values(write.path()).getFirst();
+            return trees(client, KeyspaceApi.BY_NAME.atEncoded(name));
         } else if (write.is(GcApi.DELETE_SAFE_POINT)) {
             return client.get(WHAT, GcApi.SAFE_POINTS).serviceGcSafePoints().stream()
                     .map(GcApi.ServiceSafePoint::serviceId)

@@ -90,10 +90,25 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
         if (!known.containsAll(body.keySet())) {
             throw invalid("body", "only the fields " + String.join(", ", known));
         }
+        body.forEach((name, value) -> {
+            if (value != null && !fits(Map.of(name, value))) {
+                throw invalid(
+                        name,
+                        name.equals("store_ids")
+                                ? "a list of one or more store ids"
+                                : name.matches("force|allow_.*") ? "true or false" : "a string");
+            }
+        });
+        return ApiJson.convert(MaintenanceRequest.class, body);
+    }
+
+    /** A request must be exact, whereas the reader also takes a quoted or negative id. */
+    private static boolean fits(Map<String, Object> field) {
         try {
-            return ApiJson.convert(MaintenanceRequest.class, body);
+            String read = ApiJson.write(ApiJson.convert(MaintenanceRequest.class, field));
+            return read.equals("{}") || read.equals(ApiJson.write(field));
         } catch (InvalidJsonException e) {
-            throw invalid("body", "other types: " + e.getMessage());
+            return false;
         }
     }
 
