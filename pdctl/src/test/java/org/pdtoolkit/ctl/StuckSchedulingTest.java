@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.ctl.model.StoreStatus;
 
 /**
@@ -103,6 +104,16 @@ class StuckSchedulingTest {
         stores("Up", "Up", "Offline");
         assertTimesOut("idle", "store 3 is Offline: 8 regions left", step);
         assertTimesOut("store 3 Tombstone", "store 3 is Offline: 8 regions left", step);
+    }
+
+    @Test
+    void aFindingWithoutACauseBlocksNothing() {
+        pages.put("regions/check/miss-peer", "{\"count\":1,\"regions\":[{\"id\":9}]}");
+        pages.put(
+                SchedulingApi.EXPLAIN_REGION.at(9).path().substring(API.length()),
+                "[{\"who\":\"rule-checker\",\"reason\":\"it will add a peer\"}]");
+
+        assertTimesOut("idle", "1 region has a miss-peer");
     }
 
     @Test

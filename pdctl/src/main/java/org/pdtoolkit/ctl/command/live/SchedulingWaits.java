@@ -282,7 +282,7 @@ final class SchedulingWaits {
         List<Finding> causes =
                 Explanation.read(client, "region", region).findings().stream()
                         .filter(one ->
-                                one.blocking() || one.cause().matches("store-silent|peer-down"))
+                                one.blocks() || one.cause().matches("store-silent|peer-down"))
                         .toList();
         return causes.isEmpty() ? pausedRepair(client) : causes;
     }
@@ -312,7 +312,7 @@ final class SchedulingWaits {
     static String describe(List<Finding> causes) {
         StringBuilder text = new StringBuilder();
         for (Finding cause : causes) {
-            text.append(cause.blocking() ? "; stuck: " : "; waiting: ");
+            text.append(cause.blocks() ? "; stuck: " : "; waiting: ");
             text.append(cause.reason());
             if (!cause.nextStep().isEmpty()) {
                 text.append("; next step: ").append(cause.nextStep());
