@@ -12,31 +12,19 @@ import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.command.Completion;
 import org.pdtoolkit.ctl.render.SafeText;
 
-/** Supplies JLine with completion candidates from the command tree and the cluster. */
-final class ShellCompleter implements Completer {
+/**
+ * Supplies JLine with completion candidates from the command tree and the cluster.
+ *
+ * @param home the user's home directory, for completing file names
+ */
+record ShellCompleter(
+        Map<String, String> aliases, Function<CompletionSource, List<String>> names, String home)
+        implements Completer {
     /**
      * The name of a JLine variable. The variable holds the input line whose completion candidates
      * are currently displayed.
      */
     static final String SHOWN_FOR = "pdctl-completions-shown-for";
-
-    private final Map<String, String> aliases;
-    private final Function<CompletionSource, List<String>> names;
-    private final String home;
-
-    /**
-     * Creates a completer.
-     *
-     * @param home the user's home directory, for completing file names
-     */
-    ShellCompleter(
-            Map<String, String> aliases,
-            Function<CompletionSource, List<String>> names,
-            String home) {
-        this.home = home;
-        this.aliases = aliases;
-        this.names = names;
-    }
 
     @Override
     public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {

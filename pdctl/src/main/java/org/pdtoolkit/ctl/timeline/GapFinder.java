@@ -17,8 +17,11 @@ import org.pdtoolkit.ctl.text.Words;
 /**
  * Finds the periods that the members' responses do not cover. Only the PD leader records, so the
  * elections show whose history is missing. Does no I/O.
+ *
+ * @param reads each member's response
+ * @param elections oldest first; empty if unknown
  */
-final class GapFinder {
+record GapFinder(List<? extends MemberRead<? extends Covered>> reads, List<Election> elections) {
     /** A shorter time without a leader is a normal election, which has its own event. */
     private static final Duration ELECTION_MAX = Duration.ofSeconds(3);
 
@@ -33,20 +36,6 @@ final class GapFinder {
     private static final String NO_RECORD =
             "no member has a record; there was no PD leader or no store yet, or the history was"
                     + " off or is lost";
-
-    private final List<? extends MemberRead<? extends Covered>> reads;
-    private final List<Election> elections;
-
-    /**
-     * Creates a finder.
-     *
-     * @param reads each member's response
-     * @param elections oldest first; empty if unknown
-     */
-    GapFinder(List<? extends MemberRead<? extends Covered>> reads, List<Election> elections) {
-        this.reads = reads;
-        this.elections = elections;
-    }
 
     /** Returns the gaps within a period that ends now at the latest, oldest first. */
     List<Gap> find(TimeRange range) {

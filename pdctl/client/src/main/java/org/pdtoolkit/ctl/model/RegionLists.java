@@ -22,25 +22,18 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
-/** Selects regions from PD's lists as they arrive, each with the JSON that PD has sent for it. */
-public final class RegionLists {
+/**
+ * Selects regions from PD's lists as they arrive, each with the JSON that PD has sent for it.
+ *
+ * @param local whether a follower may respond instead of the leader
+ */
+public record RegionLists(PdClient client, boolean local) {
     /** A region and its compact JSON, which may have fields that {@link Region} lacks. */
     public record Listed(Region region, String json) {}
 
     /** Takes the selected regions of one page, and returns whether to read the next. */
     public interface PageReader {
         boolean read(List<Listed> selected, int examined);
-    }
-
-    private final PdClient client;
-    private final boolean local;
-
-    /**
-     * @param local whether a follower may respond instead of the leader
-     */
-    public RegionLists(PdClient client, boolean local) {
-        this.client = client;
-        this.local = local;
     }
 
     /** Streams the body of a list. A retry on another member calls the reader again. */
