@@ -43,10 +43,9 @@ public final class AuditCommand {
                                 "number of records, default 20",
                                 List.of("20", "100", "2000"))
                         .about(
-                                "pd-node records the last 2,000 HTTP writes, administrative gRPC calls"
-                                        + " and denied requests. pd-node/docs/HTTP-API.md describes the"
-                                        + " fields"
-                                        + " and limits.")
+                                "pd-node records the last 2,000 HTTP writes, administrative gRPC"
+                                        + " calls and denied requests. pd-node/docs/HTTP-API.md"
+                                        + " describes the fields and limits.")
                         .example(EXAMPLE);
         audit.subcommand(
                         "show",

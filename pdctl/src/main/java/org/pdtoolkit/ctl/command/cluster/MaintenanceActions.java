@@ -39,22 +39,21 @@ final class MaintenanceActions {
     static CommandNode addTo(CommandNode group) {
         group.subcommand(
                         "compact",
-                        "Discards the key history and" + " frees its space.",
+                        "Discards the key history and frees its space.",
                         MaintenanceActions::compact)
                 .printsSuccess()
                 .confirmable()
                 .about(
-                        "Compacts the key-value store to its current"
-                                + " revision, then defragments one member at a"
-                                + " time. Current values are kept. A watcher that"
-                                + " lags behind must start again.")
+                        "Compacts the key-value store to its current revision, then defragments one"
+                                + " member at a time. Current values are kept. A watcher that lags"
+                                + " behind must start again.")
                 .example("pdctl maintenance compact");
         group.subcommand("disarm", "Clears an alarm on all members.", MaintenanceActions::disarm)
                 .printsSuccess()
                 .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
                 .about(
-                        "Remove the cause first, as 'pdctl doctor' says;"
-                                + " otherwise the alarm is raised again.")
+                        "Remove the cause first, as 'pdctl doctor' says; otherwise the alarm is"
+                                + " raised again.")
                 .example("pdctl maintenance disarm NOSPACE");
         group.subcommand(
                         "clear-marker",
@@ -72,17 +71,15 @@ final class MaintenanceActions {
                 .example("pdctl maintenance resume-checker rule");
         group.subcommand(
                         "advance-tso",
-                        "Advances timestamps to the" + " leader's clock.",
+                        "Advances timestamps to the leader's clock.",
                         MaintenanceActions::advanceTso)
                 .printsSuccess()
                 .confirmable()
                 .about(
-                        "After the clock has jumped ahead, timestamps"
-                                + " hardly follow it, because the jump may be a"
-                                + " fault. Run this command once you know that the"
-                                + " clock is right. It cannot be undone, and is"
-                                + " refused if this machine's clock disagrees with"
-                                + " the leader's.")
+                        "After the clock has jumped ahead, timestamps hardly follow it, because the"
+                                + " jump may be a fault. Run this command once you know that the"
+                                + " clock is right. It cannot be undone, and is refused if this"
+                                + " machine's clock disagrees with the leader's.")
                 .example("pdctl maintenance advance-tso");
         return group;
     }

@@ -24,7 +24,7 @@ public final class MaintenanceCommand {
                         .about("To stop a store, see 'pdctl store maintenance' instead.");
         task(group.subcommand("set", "Starts a maintenance task.", MaintenanceCommand::set))
                 .option("--desc", "TEXT", "a description of the task")
-                .example("pdctl maintenance set upgrade t1" + " --desc 'to 8.5.2'");
+                .example("pdctl maintenance set upgrade t1 --desc 'to 8.5.2'");
         group.subcommand("show", "Shows the current maintenance task.", MaintenanceCommand::show)
                 .collected()
                 .optional("TYPE", "show the task only if it has this type", List.of())

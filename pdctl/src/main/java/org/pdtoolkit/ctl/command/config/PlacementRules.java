@@ -26,8 +26,8 @@ final class PlacementRules {
         CommandNode group =
                 CommandNode.group("placement-rules", "Shows and changes the placement rules.")
                         .about(
-                                "To keep a table's leaders in a zone, use a placement policy in TiDB;"
-                                        + " 'pdctl help placement' has the SQL.");
+                                "To keep a table's leaders in a zone, use a placement policy in"
+                                        + " TiDB; 'pdctl help placement' has the SQL.");
         group.subcommand("enable", "Enables placement rules.", call -> enable(call, true))
                 .example("pdctl config placement-rules enable");
         group.subcommand(
@@ -53,10 +53,8 @@ final class PlacementRules {
                 .confirmable()
                 .option("--in", "FILE", "the file to read, default rules.json")
                 .about(
-                        "The file holds a rule or a list of rules. A rule"
-                                + " with a count"
-                                + " of 0 is deleted. Rules that are not in the"
-                                + " file are kept.")
+                        "The file holds a rule or a list of rules. A rule with a count of 0 is"
+                                + " deleted. Rules that are not in the file are kept.")
                 .example("pdctl config placement-rules save --in rules.json");
         return group.with(RuleGroups.groups()).with(RuleGroups.bundles());
     }

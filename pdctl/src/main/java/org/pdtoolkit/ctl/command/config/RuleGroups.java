@@ -114,7 +114,7 @@ final class RuleGroups {
                 .example(RULES + "rule-bundle get pd");
         group.subcommand(
                         "set",
-                        "Uploads one group from a file," + " replacing its rules.",
+                        "Uploads one group from a file, replacing its rules.",
                         RuleGroups::setBundle)
                 .confirmable()
                 .optional(

@@ -43,8 +43,8 @@ public final class ContextCommand {
                         .schema(Context[].class)
                         .about(
                                 "A context stores a cluster's addresses and TLS files in"
-                                        + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
-                                        + " command.")
+                                        + " ~/.config/pdctl/config.toml. --context NAME selects it"
+                                        + " for one command.")
                         .example("pdctl context", "pdctl --context test member");
         command.subcommand("use", "Sets the default context.", ContextCommand::use)
                 .printsSuccess()
@@ -57,23 +57,19 @@ public final class ContextCommand {
                 .option(
                         CONFIRM,
                         "WHEN",
-                        "when destructive commands need confirmation:"
-                                + " terminal (default) or always")
+                        "when destructive commands need confirmation: terminal (default) or always")
                 .about(
-                        "Saves the addresses, TLS files and user given"
-                                + " on the same command line. With --user and no"
-                                + " --password-file, asks for the password and"
+                        "Saves the addresses, TLS files and user given on the same command line."
+                                + " With --user and no --password-file, asks for the password and"
                                 + " saves it in a file that only you can read.",
-                        "With --confirm always, destructive commands ask"
-                                + " on the terminal even in a pipe or script, and"
-                                + " need --yes where there is no terminal. Use it"
-                                + " for production.",
-                        "With --production or --confirm always, also reads and"
-                                + " saves the cluster id, so that both apply at"
-                                + " every address of the cluster.")
+                        "With --confirm always, destructive commands ask on the terminal even in a"
+                                + " pipe or script, and need --yes where there is no terminal. Use"
+                                + " it for production.",
+                        "With --production or --confirm always, also reads and saves the cluster"
+                                + " id, so that both apply at every address of the cluster.")
                 .example(
-                        "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add"
-                                + " prod --production --confirm always");
+                        "pdctl -u https://10.0.1.5:2379 --cacert ca.pem context add prod"
+                                + " --production --confirm always");
         command.subcommand("remove", "Removes a context.", ContextCommand::remove)
                 .printsSuccess()
                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)

@@ -60,20 +60,15 @@ public final class DebugCommand {
                 .flag(REDACT, "replace keys by numbers in the same order (the default)")
                 .flag(FORCE, "replace FILE if it exists")
                 .about(
-                        "Saves the stores, regions, settings and doctor's findings,"
-                                + " and from each member that responds its history,"
-                                + " metrics, recent log and thread dump. Works"
-                                + " without a quorum, and lists what it could not"
-                                + " get. 'pdctl --bundle FILE' runs commands on the"
-                                + " result.",
-                        "Passwords, tokens, private keys and the values of clients'"
-                                + " etcd keys are left out. Region keys,"
-                                + " which can contain users' data, are"
-                                + " replaced by numbers, and table names"
-                                + " are left out. Addresses, other names"
-                                + " and labels stay. FILE has mode"
-                                + " 0600. With roles on, logs, thread dumps and the"
-                                + " audit log need the role operator.")
+                        "Saves the stores, regions, settings and doctor's findings, and from each"
+                                + " member that responds its history, metrics, recent log and"
+                                + " thread dump. Works without a quorum, and lists what it could"
+                                + " not get. 'pdctl --bundle FILE' runs commands on the result.",
+                        "Passwords, tokens, private keys and the values of clients' etcd keys are"
+                                + " left out. Region keys, which can contain users' data, are"
+                                + " replaced by numbers, and table names are left out. Addresses,"
+                                + " other names and labels stay. FILE has mode 0600. With roles on,"
+                                + " logs, thread dumps and the audit log need the role operator.")
                 .example(EXAMPLE, EXAMPLE + " " + NO_REDACT);
         return group;
     }

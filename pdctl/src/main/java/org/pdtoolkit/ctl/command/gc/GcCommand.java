@@ -41,9 +41,8 @@ public final class GcCommand {
                 .confirmable()
                 .argument("SERVICE", "the service_id from the list")
                 .about(
-                        "Use this only if the service is permanently"
-                                + " gone. Afterwards, GC may delete data that the"
-                                + " service needs.")
+                        "Use this only if the service is permanently gone. Afterwards, GC may"
+                                + " delete data that the service needs.")
                 .example("pdctl service-gc-safepoint delete ticdc");
         return command;
     }

@@ -44,9 +44,8 @@ public final class KeyspaceCommand {
                 .argument("NAME", "letters, digits, - and _")
                 .option("--config", "KEY=VALUE,...", "the keyspace's configuration")
                 .about(
-                        "Waits until TiKV has split the regions at the"
-                                + " keyspace boundaries, which can take 30"
-                                + " seconds.")
+                        "Waits until TiKV has split the regions at the keyspace boundaries, which"
+                                + " can take 30 seconds.")
                 .example("pdctl keyspace create ks1 --config a=1,b=2");
         group.with(updateConfig());
         group.subcommand("update-state", "Changes the state of a keyspace.", KeyspaceCommand::state)

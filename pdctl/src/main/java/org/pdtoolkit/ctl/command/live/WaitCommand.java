@@ -40,7 +40,7 @@ public final class WaitCommand {
         CommandNode ready =
                 limited(
                                 "ready",
-                                "Waits until there is a leader and all members" + " are healthy.",
+                                "Waits until there is a leader and all members are healthy.",
                                 WaitCommand::ready,
                                 "pdctl wait ready --members 3")
                         .option(
@@ -50,11 +50,10 @@ public final class WaitCommand {
                                 List.of("3", "5"))
                         .flag(CAUGHT_UP, "also wait until each member could take over as leader")
                         .about(
-                                "With --caught-up, pdctl connects to each"
-                                        + " member and checks that it has applied the log"
-                                        + ", has loaded the regions, and has"
-                                        + " been connected to every voter long"
-                                        + " enough for a membership change.");
+                                "With --caught-up, pdctl connects to each member and checks that it"
+                                        + " has applied the log, has loaded the regions, and has"
+                                        + " been connected to every voter long enough for a"
+                                        + " membership change.");
         CommandNode leader =
                 limited(
                                 "leader",
@@ -63,8 +62,8 @@ public final class WaitCommand {
                                 "pdctl wait leader pd2")
                         .argument("NAME", "the member name", CompletionSource.MEMBERS)
                         .about(
-                                "Transfers nothing. A higher leader priority"
-                                        + " takes effect within about a minute.");
+                                "Transfers nothing. A higher leader priority takes effect within"
+                                        + " about a minute.");
         return CommandNode.group("wait", "Waits until the cluster reaches a given state.")
                 .about("Intended for scripts. Exits with 5 on timeout.")
                 .with(ready)

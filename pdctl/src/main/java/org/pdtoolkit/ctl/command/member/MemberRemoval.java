@@ -59,7 +59,7 @@ final class MemberRemoval {
                                 "id",
                                 "Removes a member by id, even if it never started.",
                                 call -> ifExists(call, MemberRemoval::byId)))
-                .argument("ID", "the member id, in decimal or in hex as" + " 'member' shows it")
+                .argument("ID", "the member id, in decimal or in hex as 'member' shows it")
                 .example(EXAMPLE);
         return group;
     }

@@ -50,13 +50,13 @@ public final class TsoCommand {
                         .dashedArguments()
                         .about(
                                 "The upper 46 bits are milliseconds since 1970 and the lower 18"
-                                        + " bits are a logical counter. The time is shown in the local"
-                                        + " zone (TZ) unless --zone is given.")
+                                        + " bits are a logical counter. The time is shown in the"
+                                        + " local zone (TZ) unless --zone is given.")
                         .example(EXAMPLE, "pdctl tso --zone Asia/Tokyo 435994838032056321");
         command.subcommand("now", "Allocates a timestamp from the cluster.", TsoCommand::now)
                 .needsCluster()
                 .schema(Tso.class)
-                .about("In a pipe, prints only the number. With" + " --dry-run, allocates nothing.")
+                .about("In a pipe, prints only the number. With --dry-run, allocates nothing.")
                 .example("pdctl tso now", "pdctl tso now -o json");
         command.subcommand("at", "Converts a time to a TSO.", TsoCommand::at)
                 .readsBundle()
@@ -65,10 +65,9 @@ public final class TsoCommand {
                 .option(ZONE, "ZONE", "the zone of a TIME that has none", ZONES)
                 .about(
                         TimeParser.HELP,
-                        "The result is the first TSO of that millisecond, for"
-                                + " tidb_snapshot or BR's --backupts. In a pipe,"
-                                + " prints only the number. An age counts from"
-                                + " this host's clock.")
+                        "The result is the first TSO of that millisecond, for tidb_snapshot or BR's"
+                                + " --backupts. In a pipe, prints only the number. An age counts"
+                                + " from this host's clock.")
                 .example("pdctl tso at 10m", "pdctl tso at '2026-03-01 03:15' --zone UTC");
         return command.with(AllocatorCommand.node());
     }

@@ -45,8 +45,8 @@ public final class MigrateCommand {
         CommandNode group =
                 CommandNode.group("migrate", "Moves a cluster from pd-server to pd-node, and back.")
                         .about(
-                                "Start with 'check'. The script from 'plan' makes the move, and runs"
-                                        + " 'check', 'record' and 'verify' itself.")
+                                "Start with 'check'. The script from 'plan' makes the move, and"
+                                        + " runs 'check', 'record' and 'verify' itself.")
                         .with(checkNode())
                         .with(planNode());
         group.subcommand(
@@ -58,7 +58,7 @@ public final class MigrateCommand {
         group.with(verifyNode());
         group.subcommand(
                         "leader",
-                        "Prints the confirmed Raft leader, for the" + " script from 'plan'.",
+                        "Prints the confirmed Raft leader, for the script from 'plan'.",
                         MigrateCommand::leader)
                 .needsCluster()
                 .schema(Leader.class)

@@ -45,23 +45,17 @@ public final class TiupCommand {
                 .flag(REPLACE, "replace another build of the same version")
                 .option(PIN, "CLUSTER", "also pin a cluster that is patched with FILE")
                 .about(
-                        "Publishes the package to the current mirror as"
-                                + " the component pd, with the"
-                                + " toolkit's version, and prints the"
-                                + " topology lines that pin it. With"
-                                + " the pin,"
-                                + " 'tiup cluster deploy', 'scale-out'"
-                                + " and 'upgrade' install pd-node.",
-                        "The default key is the one that 'tiup mirror"
-                                + " clone' has written into the mirror,"
-                                + " or else TiUP's own. --pin edits the"
-                                + " cluster's meta.yaml and restarts"
-                                + " nothing."
-                                + " Exits with 7 if the mirror has"
-                                + " another build of this version.")
+                        "Publishes the package to the current mirror as the component pd, with the"
+                                + " toolkit's version, and prints the topology lines that pin it."
+                                + " With the pin, 'tiup cluster deploy', 'scale-out' and 'upgrade'"
+                                + " install pd-node.",
+                        "The default key is the one that 'tiup mirror clone' has written into the"
+                                + " mirror, or else TiUP's own. --pin edits the cluster's meta.yaml"
+                                + " and restarts nothing. Exits with 7 if the mirror has another"
+                                + " build of this version.")
                 .example(
                         "pdctl tiup publish pd-toolkit-0.11.0-tiup.tar.gz",
-                        "pdctl tiup publish" + " pd-toolkit-0.11.0-tiup.tar.gz --pin tidb");
+                        "pdctl tiup publish pd-toolkit-0.11.0-tiup.tar.gz --pin tidb");
         return group;
     }
 

@@ -59,13 +59,10 @@ public final class RegionCommand {
                         RegionCommand::show);
         RegionListing.addFlags(listing(node))
                 .about(
-                        "A region must pass all filters, and match one value"
-                                + " of each comma-separated"
-                                + " list. A row is the region's last"
-                                + " heartbeat; on a terminal it also shows"
-                                + " silent stores and a lost quorum. EPOCH is"
-                                + " version.conf_ver, which"
-                                + " splits and peer changes raise.")
+                        "A region must pass all filters, and match one value of each"
+                                + " comma-separated list. A row is the region's last heartbeat; on"
+                                + " a terminal it also shows silent stores and a lost quorum. EPOCH"
+                                + " is version.conf_ver, which splits and peer changes raise.")
                 .optional("ID", "the region id; default: all regions", List.of())
                 .example(
                         "pdctl region --store 1 --sort write --limit 3 --wide",

@@ -38,13 +38,13 @@ public final class ExplainCommand {
                 .example("pdctl explain region 2");
         group.subcommand(
                         "store",
-                        "Shows whether leaders and peers can move to or" + " from a store.",
+                        "Shows whether leaders and peers can move to or from a store.",
                         call -> explain(call, "store"))
                 .readsBundle()
                 .schema(SchedulingApi.Finding[].class)
                 .about(
-                        "For an Offline store, also shows what is left"
-                                + " to drain and why it does not move.")
+                        "For an Offline store, also shows what is left to drain and why it does not"
+                                + " move.")
                 .argument("ID", "the store id", CompletionSource.STORES)
                 .example("pdctl explain store 1");
         return group;

@@ -63,8 +63,7 @@ final class RangeSchedulers {
                         .argument("ENGINE", "tikv or tiflash", List.of("tikv", "tiflash"))
                         .argument(
                                 "RULE",
-                                "what to balance: leader-scatter,"
-                                        + " peer-scatter or learner-scatter",
+                                "what to balance: leader-scatter, peer-scatter or learner-scatter",
                                 List.of("leader-scatter", "peer-scatter", "learner-scatter"))
                         .argument("ALIAS", "a name for the range");
         return format(range(command))

@@ -46,11 +46,9 @@ public final class SnapshotCommand {
                         "TERM",
                         "save from this term's leader, whose followers are stopped")
                 .about(
-                        "The snapshot comes from the first given member"
-                                + " that is up to date. FILE is replaced only"
-                                + " after the checksum has been verified. It has"
-                                + " mode 0600, because it contains password"
-                                + " hashes.")
+                        "The snapshot comes from the first given member that is up to date. FILE is"
+                                + " replaced only after the checksum has been verified. It has mode"
+                                + " 0600, because it contains password hashes.")
                 .example(EXAMPLE);
         return group;
     }

@@ -45,12 +45,12 @@ public final class LabelCommand {
                 .example("pdctl label store zone z1");
         command.subcommand(
                         "isolation",
-                        "Shows the label level that isolates each" + " region's replicas.",
+                        "Shows the label level that isolates each region's replicas.",
                         LabelCommand::isolation)
                 .readsBundle()
                 .schema(IsolationView.class)
                 .optional("KEY", "only regions isolated at this label", CompletionSource.LABELS)
-                .about("The levels are the keys in location-labels," + " highest level first.")
+                .about("The levels are the keys in location-labels, highest level first.")
                 .example("pdctl label isolation", "pdctl label isolation host");
         return command;
     }

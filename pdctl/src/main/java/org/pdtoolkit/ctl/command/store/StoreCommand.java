@@ -163,14 +163,15 @@ public final class StoreCommand {
                         .varargs("ID", "the store ids", CompletionSource.STORES)
                         .flag(
                                 "--destroyed",
-                                "the store is gone for good and silent for 20 s: free its"
-                                        + " address now; irreversible")
+                                "the store is gone for good and silent for 20 s: free its address"
+                                        + " now; irreversible")
                         .about(
                                 "The store's regions move to other stores, and it becomes a"
                                         + " tombstone when it is empty. Until then, 'pdctl store"
                                         + " cancel-delete' reverts the command.",
-                                "The confirmation and --dry-run show whether the drain can finish, the"
-                                        + " data to copy, the time, and the disk usage afterwards.")
+                                "The confirmation and --dry-run show whether the drain can finish,"
+                                        + " the data to copy, the time, and the disk usage"
+                                        + " afterwards.")
                         .example("pdctl store delete 4", "pdctl --dry-run store delete 1 4");
         command.subcommand("addr", "Deletes a store by address.", StoreCommand::deleteByAddress)
                 .confirmable()
