@@ -100,7 +100,9 @@ class BundleCommandsTest {
 
                 Cli cli = Cli.run(env, InputStream.nullInputStream(), words.toArray(String[]::new));
 
-                assertFalse(cli.err().contains("internal error"), example + ": " + cli.err());
+                assertFalse(
+                        cli.err().matches("(?s).*(internal error|is damaged|invalid response).*"),
+                        example + ": " + cli.err());
                 if (!nodes.get(path).runsOnBundle() && HelpPage.children(command).isEmpty()) {
                     assertOutcome(2, "needs a running cluster", cli);
                     refused++;

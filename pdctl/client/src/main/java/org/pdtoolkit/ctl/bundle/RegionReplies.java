@@ -34,7 +34,7 @@ record RegionReplies(RegionFiles regions, boolean redacted) {
      * Returns the response, or {@code null} if the region list does not determine it.
      *
      * @param streamed whether the caller parses the body as it arrives. The regions of a store are
-     *     then in key order, and no list of unlimited length has a count
+     *     then in key order, and the count of a list of unlimited length follows it
      */
     Reply reply(Query query, boolean streamed) {
         String last = query.lastSegment();
@@ -196,27 +196,31 @@ record RegionReplies(RegionFiles regions, boolean redacted) {
     }
 
     private static Reply list(Iterable<String> found, boolean streamed) {
-        return streamed ? lazy("{", found.iterator()) : counted(found);
+        return streamed ? lazy(null, found.iterator()) : counted(found);
     }
 
     /** Reads the regions twice, because PD writes the count first. */
     private static Reply counted(Iterable<String> found) {
-        return lazy("{\"count\":" + stream(found).count() + ",", found.iterator());
+        return lazy(stream(found).count(), found.iterator());
     }
 
-    private static Reply lazy(String head, Iterator<String> found) {
-        return new Reply(200, new SequenceInputStream(new Chunks(head + "\"regions\":[", found)));
+    private static Reply lazy(Long count, Iterator<String> found) {
+        return new Reply(200, new SequenceInputStream(new Chunks(count, found)));
     }
 
     /** The parts of a region list, each built when it is read. */
     private static final class Chunks implements Enumeration<InputStream> {
         private final Iterator<String> regions;
         private final StringBuilder text;
-        private String separator = "";
+        private final boolean counted;
+        private long count;
         private boolean ended;
 
-        Chunks(String head, Iterator<String> regions) {
-            this.text = new StringBuilder(head);
+        Chunks(Long known, Iterator<String> regions) {
+            this.counted = known != null;
+            this.text =
+                    new StringBuilder(counted ? "{\"count\":" + known + "," : "{")
+                            .append("\"regions\":[");
             this.regions = regions;
         }
 
@@ -228,12 +232,12 @@ record RegionReplies(RegionFiles regions, boolean redacted) {
         @Override
         public InputStream nextElement() {
             while (text.length() < CHUNK_CHARS && regions.hasNext()) {
-                text.append(separator).append(regions.next());
-                separator = ",";
+                text.append(count++ == 0 ? "" : ",").append(regions.next());
             }
             ended = !regions.hasNext();
+            String end = counted ? "]}" : "],\"count\":" + count + "}";
             byte[] chunk =
-                    text.append(ended ? "]}" : "").toString().getBytes(StandardCharsets.UTF_8);
+                    text.append(ended ? end : "").toString().getBytes(StandardCharsets.UTF_8);
             text.setLength(0);
             return new ByteArrayInputStream(chunk);
         }

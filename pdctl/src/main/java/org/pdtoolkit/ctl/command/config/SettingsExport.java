@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.config;
 
+import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,8 +58,7 @@ final class SettingsExport implements View {
             @Doc("by name: the settings, true, or false for a removed default")
                     Map<String, Object> schedulers,
             @Doc("by id: address, labels, limits and weights") Map<String, Object> stores,
-            @Doc("by name: the leader priority; absent if no member has one") @Nullable
-                    Map<String, Object> members) {}
+            @Doc("by name: the leader priority, unless it is 0") Map<String, Object> members) {}
 
     private final LiveSettings live;
     private final Map<String, Object> tree = new LinkedHashMap<>();
@@ -98,11 +98,13 @@ final class SettingsExport implements View {
     }
 
     private Map<String, Object> members() {
-        List<String> names = live.members().names();
         Map<String, Object> all = new TreeMap<>();
-        names.forEach(name ->
-                all.put(name, Map.of(MemberChanges.PRIORITY, live.members().priorityOf(name))));
-        return names.stream().allMatch(name -> live.members().priorityOf(name) == 0) ? null : all;
+        for (MemberApi.Member member : live.members().members()) {
+            if (member.leaderPriority() != 0) {
+                all.put(member.name(), Map.of(MemberChanges.PRIORITY, member.leaderPriority()));
+            }
+        }
+        return all;
     }
 
     private Map<String, Object> group(RuleGroup group) {

@@ -38,7 +38,8 @@ final class AllocatorCommand {
                         .readsBundle()
                         .schema(Allocators.class)
                         .about(
-                                "Local allocators exist only if enable-local-tso is set on the members.")
+                                "Local allocators exist only if enable-local-tso is set on the"
+                                        + " members.")
                         .example("pdctl tso allocators", "pdctl tso allocators -o table");
         command.subcommand(
                         "transfer",

@@ -15,7 +15,8 @@ final class PeerUrls {
                 throw CtlException.invalid(
                         url,
                         "peer URL",
-                        "http://HOST:PORT or https://HOST:PORT, with a host that the other members can reach",
+                        "http://HOST:PORT or https://HOST:PORT, with a host that the other"
+                                + " members can reach",
                         example);
             }
         }

@@ -300,7 +300,8 @@ public final class SchedulerCommand {
             throw CtlException.invalid(
                     String.join(" ", words),
                     "action",
-                    "show, set KEY VALUE, add-store ID, delete-store ID, show-roles or set-roles ROLES",
+                    "show, set KEY VALUE, add-store ID, delete-store ID, show-roles"
+                            + " or set-roles ROLES",
                     "pdctl scheduler config " + name + " set batch 8");
         }
         try {
