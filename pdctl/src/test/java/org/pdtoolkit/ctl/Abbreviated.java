@@ -129,7 +129,7 @@ public final class Abbreviated {
         for (RecordField field : RecordField.of(record)) {
             boolean region =
                     record == RegionApi.RegionInfo.class
-                            && field.name().matches(".*_key|.*_size")
+                            && field.name().matches(".*_(key|keys|size|bytes|usage)")
                             && !fields.containsKey("same_placement");
             if (!fields.containsKey(field.name())
                     && (field.presence() == Presence.REQUIRED || region)) {

@@ -48,6 +48,7 @@ class RegionFiltersTest {
                             + "\"end_key\":\"%s\","
                             + "\"epoch\":{\"conf_ver\":3,\"version\":41},"
                             + "\"peers\":[%s],\"leader\":%s,%s"
+                            + "\"cpu_usage\":0,\"read_bytes\":0,\"approximate_keys\":0,"
                             + "\"written_bytes\":%d,\"approximate_size\":%d}")
                     .formatted(
                             id,

@@ -76,7 +76,8 @@ final class TestBundle {
         String region =
                 "{'id':%d,'start_key':'%s','end_key':'%s','peers':[{'id':1,'store_id':1},"
                         + "{'id':2,'store_id':2},{'id':3,'store_id':%d}],"
-                        + "'leader':{'id':1,'store_id':1},'approximate_size':%1$d}";
+                        + "'leader':{'id':1,'store_id':1},'cpu_usage':0,'written_bytes':0,"
+                        + "'read_bytes':0,'approximate_size':%1$d,'approximate_keys':0}";
         writer.regions(
                 stream(
                         IntStream.rangeClosed(1, count)

@@ -312,11 +312,12 @@ class TlsTest {
         context.init(keys.getKeyManagers(), null, null);
         try (PdServer pd = PdServer.startTls(context, false)) {
             String member = "{\"name\":\"pd1\",\"client_urls\":[\"" + pd.url() + "\"]}";
-            pd.on(
+            Map.of(
                             "GET /pd/api/v1/members",
-                            200,
-                            "{\"members\":[" + member + "],\"leader\":" + member + "}")
-                    .on("GET /pd/api/v1/health", 200, "[" + member + "]");
+                            "{\"members\":[" + member + "],\"leader\":" + member + "}",
+                            "GET /pd/api/v1/health",
+                            "[" + member + "]")
+                    .forEach((call, body) -> pd.on(call, 200, Abbreviated.response(call, body)));
 
             String ca = files.resolve("soon.crt").toString();
             Cli cli = Cli.run("-u", pd.url(), "--cacert", ca, "doctor", "-o", "tsv");

@@ -199,19 +199,27 @@ public final class RegionApi {
             @Nullable RegionPeer leader,
             @Omitted List<DownPeer> downPeers,
             @Omitted List<RegionPeer> pendingPeers,
-            @Added long cpuUsage,
-            @Added long writtenBytes,
-            @Added long readBytes,
+            @Nullable Long cpuUsage,
+            @Nullable Long writtenBytes,
+            @Nullable Long readBytes,
             @Nullable Long approximateSize,
-            @Added long approximateKeys,
+            @Nullable Long approximateKeys,
             @Omitted long samePlacement) {
         public RegionInfo {
-            if (samePlacement == 0
-                    && (startKey == null || endKey == null || approximateSize == null)) {
-                throw InvalidJsonException.missing(
-                        startKey == null
-                                ? "start_key"
-                                : endKey == null ? "end_key" : "approximate_size");
+            if (samePlacement == 0) {
+                require(startKey, "start_key");
+                require(endKey, "end_key");
+                require(approximateSize, "approximate_size");
+                require(approximateKeys, "approximate_keys");
+                require(writtenBytes, "written_bytes");
+                require(readBytes, "read_bytes");
+                require(cpuUsage, "cpu_usage");
+            }
+        }
+
+        private static void require(Object value, String field) {
+            if (value == null) {
+                throw InvalidJsonException.missing(field);
             }
         }
 
@@ -234,14 +242,10 @@ public final class RegionApi {
                                     : leader.peer());
             pendingPeers.forEach(peer -> region.pending(peer.peer()));
             downPeers.forEach(down -> region.down(down.peer.peer(), down.downSeconds));
-            long size = approximateSize == null ? 0 : approximateSize;
-            return region.epoch(
-                            epoch == null
-                                    ? new Epoch(0, 0)
-                                    : new Epoch(epoch.version, epoch.confVer))
-                    .flow(
-                            new RegionFlow(
-                                    size,
+            RegionFlow flow =
+                    samePlacement == 0
+                            ? new RegionFlow(
+                                    approximateSize,
                                     approximateKeys,
                                     writtenBytes,
                                     0,
@@ -249,7 +253,22 @@ public final class RegionApi {
                                     0,
                                     0,
                                     cpuUsage,
-                                    0))
+                                    0)
+                            : new RegionFlow(
+                                    approximateSize == null ? 0 : approximateSize,
+                                    0,
+                                    0,
+                                    0,
+                                    0,
+                                    0,
+                                    0,
+                                    0,
+                                    0);
+            return region.epoch(
+                            epoch == null
+                                    ? new Epoch(0, 0)
+                                    : new Epoch(epoch.version, epoch.confVer))
+                    .flow(flow)
                     .build();
         }
     }

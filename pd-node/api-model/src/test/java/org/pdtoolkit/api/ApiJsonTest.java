@@ -128,6 +128,8 @@ class ApiJsonTest {
         if (record == RegionApi.RegionInfo.class) {
             // Its constructor requires these, unless the region stands for a placement.
             fields.putAll(Map.of("start_key", "", "end_key", "", "approximate_size", 1));
+            List.of("cpu_usage", "written_bytes", "read_bytes", "approximate_keys")
+                    .forEach(name -> fields.put(name, 1));
         }
         for (RecordField field : RecordField.of(record)) {
             Class<?> type = field.accessor().getReturnType();

@@ -13,6 +13,7 @@ import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.api.KeyspaceApi;
 import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.api.RuleApi;
@@ -130,7 +131,11 @@ public final class WriteWatch implements AutoCloseable {
                     .map(WriteWatch::settingsOf)
                     .collect(Collectors.toSet());
         } else if (is(write, StoreApi.SET_LIMIT, StoreApi.SET_LIMITS)) {
-            return trees(client, StoreApi.LIMITS, ConfigApi.SCHEDULE);
+            // Setting all limits also sets those of later stores, which only pd-node shows.
+            boolean shown =
+                    write.is(StoreApi.SET_LIMIT)
+                            || client.getIfServed(WHAT, RaftApi.IDENTITY).isPresent();
+            return shown ? trees(client, StoreApi.LIMITS, ConfigApi.SCHEDULE) : null;
         } else if (is(
                 write,
                 RuleApi.BATCH,

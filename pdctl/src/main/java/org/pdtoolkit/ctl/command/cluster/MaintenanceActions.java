@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.client.WriteWatch;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.SchedulingPause;
 
@@ -141,6 +142,7 @@ final class MaintenanceActions {
                                 new ProtoMessage().with(3, type))
                         .messages(2);
         if (raised.isEmpty()) {
+            WriteWatch.alreadyDone();
             call.note("the " + name + " alarm is not raised");
         }
         for (ProtoMessage alarm : raised) {

@@ -15,7 +15,6 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -149,8 +148,7 @@ public final class StoreCommand {
      * JSON format prints PD's response with no fields removed.
      */
     static View listed(String body) {
-        return new TabularResponse(
-                body + "\n", tree -> new StoreView(body, false, Set.of()).table());
+        return new StoreView(body, false, Set.of());
     }
 
     private static CommandNode delete() {

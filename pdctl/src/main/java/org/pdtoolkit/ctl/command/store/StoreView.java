@@ -42,6 +42,11 @@ record StoreView(String body, boolean single, Set<String> hidden, Supplier<Set<L
     }
 
     @Override
+    public String raw() {
+        return hidden.isEmpty() ? body + "\n" : TableView.super.raw();
+    }
+
+    @Override
     public Object tree() {
         return without(Json.parse(body));
     }

@@ -71,6 +71,7 @@ class TopNavigationTest {
     private static String region(int id) {
         return """
         {"id":%d,"start_key":"%08X","end_key":"%08X","approximate_size":%d,\
+        "cpu_usage":0,"written_bytes":0,"read_bytes":0,"approximate_keys":0,\
         "peers":[{"id":1,"store_id":1},{"id":2,"store_id":2}],"leader":{"id":%d,"store_id":%d}}\
         """
                 .formatted(id, id, id + 1, id, 1 + id % 2, 1 + id % 2);
