@@ -40,7 +40,7 @@ import org.pdtoolkit.units.Located;
  */
 final class PlacementChanges {
 
-    private static final String GROUP_ID = "group_id";
+    static final String GROUP_ID = "group_id";
     private static final String RULES = "rules";
     private static final String INDEX = "group_index";
     private static final String OVERRIDE = "group_override";

@@ -219,7 +219,7 @@ final class RuleFile {
         }
         Set<String> names = new HashSet<>();
         fields.keySet().forEach(name -> names.add(name.toString().toLowerCase(Locale.ROOT)));
-        names.remove("group_id");
+        names.remove(PlacementChanges.GROUP_ID);
         boolean bundle = !Collections.disjoint(names, BUNDLE.fields().keySet());
         if (bundle == !Collections.disjoint(names, RULE.fields().keySet())) {
             return;

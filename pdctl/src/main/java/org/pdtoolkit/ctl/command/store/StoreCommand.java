@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.store;
 
+import org.pdtoolkit.schedule.store.StoreKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -306,9 +307,9 @@ public final class StoreCommand {
                                 Map.of()));
         dropped.keySet().retainAll(StoreStatus.RESERVED_LABELS);
         dropped.keySet().removeAll(kept);
-        if (dropped.containsKey("engine")
+        if (dropped.containsKey(StoreKind.ENGINE_LABEL)
                 && ServerProgram.of(call.client()) == ServerProgram.PD_NODE) {
-            dropped.remove("engine");
+            dropped.remove(StoreKind.ENGINE_LABEL);
         }
         dropped.forEach((key, value) ->
                 call.session()
