@@ -200,7 +200,7 @@ public record MemberStates(
             return raft != null || reachable() && role() != Role.UNKNOWN;
         }
 
-        /** Returns the role as a word. Only {@link #raft} tells a candidate from a follower. */
+        /** Returns the role as text. Only {@link #raft} shows whether it is a candidate. */
         public String roleName() {
             return raft == null ? role().name().toLowerCase(Locale.ROOT) : raft.role();
         }
