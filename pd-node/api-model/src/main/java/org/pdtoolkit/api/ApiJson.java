@@ -107,11 +107,23 @@ public final class ApiJson {
             rest.put(name, nested ? null : tree(in));
             if (!name.equals(field) || !nested) {
                 in.skipChildren();
-            } else if (!readElements(in, elements)) {
+            } else if (!readElements(expectContainer(type, field, in), elements)) {
                 break;
             }
         }
         return convert(type, rest);
+    }
+
+    private static JsonParser expectContainer(Class<?> record, String field, JsonParser in)
+            throws IOException {
+        boolean isMap =
+                RecordField.of(record).stream()
+                        .anyMatch(one ->
+                                one.name().equals(field)
+                                        && one.accessor().getReturnType() == Map.class);
+        return isMap
+                ? StrictReaders.expect(in, JsonToken.START_OBJECT, "an object")
+                : StrictReaders.expect(in, JsonToken.START_ARRAY, "a list");
     }
 
     /** Passes on the elements of a document that is a list. */
