@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.config;
 
-import org.pdtoolkit.api.MemberApi;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.pdtoolkit.api.Doc;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.Named;
 import org.pdtoolkit.api.Nullable;
 import org.pdtoolkit.api.RecordField;

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.store;
 
-import org.pdtoolkit.schedule.store.StoreKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +26,7 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.schedule.store.StoreKind;
 
 /** {@code store}: lists and deletes stores, and sets their labels and weights. */
 public final class StoreCommand {
