@@ -88,6 +88,7 @@ class StartTest {
                             ".TsoCommand",
                             ".CheckReport",
                             ".EventRecord",
+                            ".cli.Resources ",
                             "java.util.logging.Logger ")) {
                 assertFalse(cli.err().contains(unwanted), unwanted);
             }

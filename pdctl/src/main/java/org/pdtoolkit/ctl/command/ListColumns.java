@@ -26,7 +26,13 @@ import org.pdtoolkit.ctl.render.TableColumns;
  */
 public final class ListColumns {
     private static final String ANY_FIELD = ".*";
-    private static final Map<String, List<String>> ENTRIES = entries();
+
+    /**
+     * Reads the file on first use, because that takes longer than the request of a short command.
+     */
+    private static final class Entries {
+        static final Map<String, List<String>> ALL = entries();
+    }
 
     private ListColumns() {}
 
@@ -49,7 +55,7 @@ public final class ListColumns {
      * selected; empty if it is no list.
      */
     public static Optional<Columns> of(String path) {
-        List<String> entry = ENTRIES.getOrDefault(path + "=", List.of());
+        List<String> entry = Entries.ALL.getOrDefault(path + "=", List.of());
         String source = entry.isEmpty() ? "[]" : entry.get(0);
         List<String> names = new ArrayList<>();
         for (String word : entry.subList(Math.min(1, entry.size()), entry.size())) {
@@ -67,7 +73,7 @@ public final class ListColumns {
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        List<String> table = ENTRIES.getOrDefault(path + "+", List.of("#"));
+        List<String> table = Entries.ALL.getOrDefault(path + "+", List.of("#"));
         TableColumns fromTable =
                 new TableColumns(
                         table.getFirst(), table.stream().filter(n -> !n.matches("[#-]")).toList());
@@ -137,7 +143,8 @@ public final class ListColumns {
             return null;
         }
         String path = String.join(" ", line.path());
-        boolean other = ENTRIES.getOrDefault(path + "!", List.of()).stream().anyMatch(line::has);
+        boolean other =
+                Entries.ALL.getOrDefault(path + "!", List.of()).stream().anyMatch(line::has);
         Columns columns = other ? null : of(path).orElse(null);
         if (!chosen) {
             return columns;
