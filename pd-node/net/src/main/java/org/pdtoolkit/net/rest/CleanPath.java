@@ -15,6 +15,9 @@ final class CleanPath {
 
     /** Returns the redirect, or empty if the path is already canonical. */
     static Optional<HttpReply> redirect(HttpCall call, String path) {
+        if (!path.contains("//") && !path.contains("/.")) {
+            return Optional.empty();
+        }
         String clean = clean(path);
         return clean.equals(path) ? Optional.empty() : Optional.of(to(call, clean));
     }

@@ -6,13 +6,14 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter.Indenter;
 import com.fasterxml.jackson.core.util.Separators;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import org.pdtoolkit.api.ApiJson;
@@ -25,8 +26,8 @@ import org.pdtoolkit.api.JsonNumber;
 public final class GoJson {
     private static final JsonFactory FACTORY =
             new JsonFactoryBuilder().characterEscapes(new Escapes()).rootValueSeparator("").build();
-    private static final DefaultIndenter TWO_BLANKS = new DefaultIndenter("  ", "\n");
-    private static final DefaultIndenter FOUR_BLANKS = new DefaultIndenter("    ", "\n");
+    private static final Indenter TWO_BLANKS = new EncodedIndenter("  ");
+    private static final Indenter FOUR_BLANKS = new EncodedIndenter("    ");
     private static final Separators SEPARATORS =
             Separators.createDefaultInstance()
                     .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
@@ -55,7 +56,7 @@ public final class GoJson {
         return indented(FOUR_BLANKS, content);
     }
 
-    private static byte[] indented(DefaultIndenter indent, Content content) {
+    private static byte[] indented(Indenter indent, Content content) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.setPrettyPrinter(printer(indent));
@@ -66,7 +67,7 @@ public final class GoJson {
         return out.toByteArray();
     }
 
-    private static DefaultPrettyPrinter printer(DefaultIndenter indent) {
+    private static DefaultPrettyPrinter printer(Indenter indent) {
         return new DefaultPrettyPrinter(SEPARATORS)
                 .withArrayIndenter(indent)
                 .withObjectIndenter(indent);
@@ -171,6 +172,30 @@ public final class GoJson {
             json.writeString(value);
         }
         json.writeEndArray();
+    }
+
+    /** Writes a line break and its indentation as bytes, instead of a character at a time. */
+    private static final class EncodedIndenter implements Indenter {
+        private final SerializedString[] lineBreaks = new SerializedString[8];
+        private final SerializedString unit;
+
+        EncodedIndenter(String blanks) {
+            unit = new SerializedString(blanks);
+            Arrays.setAll(lineBreaks, level -> new SerializedString("\n" + blanks.repeat(level)));
+        }
+
+        @Override
+        public void writeIndentation(JsonGenerator json, int level) throws IOException {
+            json.writeRaw(lineBreaks[Math.min(level, lineBreaks.length - 1)]);
+            for (int deeper = lineBreaks.length; deeper <= level; deeper++) {
+                json.writeRaw(unit);
+            }
+        }
+
+        @Override
+        public boolean isInline() {
+            return false;
+        }
     }
 
     private static final class Escapes extends CharacterEscapes {

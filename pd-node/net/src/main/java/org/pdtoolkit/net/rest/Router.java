@@ -10,6 +10,7 @@ import org.pdtoolkit.api.Route;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.PathTree.Match;
 import org.pdtoolkit.wire.ApiException;
 
 /**
@@ -36,18 +37,12 @@ public final class Router {
      */
     private static final String AS_SENT = "{%";
 
-    private record Entry(String method, List<String> segments, HttpEndpoint endpoint) {
-        boolean asSent() {
-            return segments.getLast().startsWith(AS_SENT);
-        }
-
-        String template() {
-            return String.join("/", segments);
-        }
-    }
-
-    /** A route whose template matches a path, and the values of its placeholders. */
-    private record Match(Entry route, List<String> variables) {}
+    /**
+     * A route.
+     *
+     * @param order the number of routes that were added before it
+     */
+    private record Entry(int order, String method, String template, HttpEndpoint endpoint) {}
 
     /** A filter that runs before every endpoint and may respond instead of it. */
     public interface Filter {
@@ -69,6 +64,8 @@ public final class Router {
     private static final Filter OPEN = (call, route, endpoint) -> endpoint.get();
 
     private final List<Entry> routes = new ArrayList<>();
+    private final PathTree<Entry> byDecodedPath = new PathTree<>();
+    private final PathTree<Entry> byPathAsSent = new PathTree<>();
     private Filter gate = OPEN;
     private Guard guard = (call, next) -> next.handle(call);
 
@@ -79,7 +76,9 @@ public final class Router {
      *     final {@code {%…}} matches a segment that the endpoint decodes itself
      */
     public Router add(String method, String template, HttpEndpoint endpoint) {
-        routes.add(new Entry(method, List.of(template.split("/", -1)), endpoint));
+        Entry route = new Entry(routes.size(), method, template, endpoint);
+        routes.add(route);
+        (template.contains(AS_SENT) ? byPathAsSent : byDecodedPath).add(template, route);
         return this;
     }
 
@@ -105,9 +104,7 @@ public final class Router {
     /** Returns the path template of the route that would serve a request. */
     public Optional<String> template(HttpCall call) {
         try {
-            return matches(call.rawPath()).stream()
-                    .filter(found -> takes(found.route(), call))
-                    .findFirst()
+            return Optional.ofNullable(first(matches(call.rawPath()), call))
                     .map(found -> found.route().template());
         } catch (ApiException undecodable) {
             return Optional.empty();
@@ -145,47 +142,50 @@ public final class Router {
     }
 
     /**
-     * Returns the routes of any method that match a path, in the order in which they were added.
+     * Returns the routes of any method that match a path.
      *
      * @throws ApiException if the path cannot be decoded
      */
-    private List<Match> matches(String path) {
-        List<String> sent = List.of(path.split("/", -1));
-        List<String> decoded = decoded(path);
-        List<Match> found = new ArrayList<>(2);
-        for (Entry route : routes) {
-            match(route.segments(), route.asSent() ? sent : decoded)
-                    .ifPresent(variables -> found.add(new Match(route, variables)));
-        }
+    private List<Match<Entry>> matches(String path) {
+        List<Match<Entry>> found = new ArrayList<>(2);
+        byDecodedPath.find(PathDecoder.decode(path), found);
+        byPathAsSent.find(path, found);
         return found;
     }
 
-    private static List<String> decoded(String path) {
-        return List.of(PathDecoder.decode(path).split("/", -1));
+    /** Returns the route for the call's method that was added first, or null. */
+    private static Match<Entry> first(List<Match<Entry>> matches, HttpCall call) {
+        Match<Entry> first = null;
+        for (Match<Entry> match : matches) {
+            Entry route = match.route();
+            if ((route.method().equals(ANY) || route.method().equals(call.method()))
+                    && (first == null || route.order() < first.route().order())) {
+                first = match;
+            }
+        }
+        return first;
     }
 
     private CompletionStage<HttpReply> route(HttpCall call, String path, Filter through) {
-        List<Match> matches;
+        List<Match<Entry>> matches;
         try {
             matches = matches(path);
         } catch (ApiException e) {
             return CompletableFuture.completedFuture(
                     HttpResponses.plain(400, "400 Bad Request").withError(e.row()));
         }
-        for (Match found : matches) {
-            Entry route = found.route();
-            if (takes(route, call)) {
-                return through.apply(call, route.template(), () -> invoke(found, call));
-            }
+        Match<Entry> found = first(matches, call);
+        if (found != null) {
+            return through.apply(call, found.route().template(), () -> invoke(found, call));
         }
         return CompletableFuture.completedFuture(
                 !matches.isEmpty() && !path.startsWith(Router.V2_ROOT)
                         ? HttpReply.empty(405)
-                        : trailingSlashRedirect(call, path, decoded(path))
+                        : trailingSlashRedirect(call, path)
                                 .orElseGet(() -> HttpResponses.notFound(path)));
     }
 
-    private static CompletionStage<HttpReply> invoke(Match found, HttpCall call) {
+    private static CompletionStage<HttpReply> invoke(Match<Entry> found, HttpCall call) {
         try {
             return found.route().endpoint().handle(call, found.variables());
         } catch (BadRequestException unparsable) {
@@ -193,46 +193,16 @@ public final class Router {
         }
     }
 
-    private static boolean takes(Entry route, HttpCall call) {
-        return route.method().equals(ANY) || route.method().equals(call.method());
-    }
-
     /**
      * Returns a redirect if the path matches with its trailing slash added or removed. Applies only
      * to the v2 and resource manager APIs.
      */
-    private Optional<HttpReply> trailingSlashRedirect(
-            HttpCall call, String path, List<String> segments) {
+    private Optional<HttpReply> trailingSlashRedirect(HttpCall call, String path) {
         if (!path.startsWith(Router.V2_ROOT) && !path.startsWith(Router.RESOURCE_ROOT)) {
             return Optional.empty();
         }
-        boolean slash = path.endsWith("/");
-        List<String> other = new ArrayList<>(segments);
-        if (slash) {
-            other.removeLast();
-        } else {
-            other.add("");
-        }
-        return routes.stream()
-                        .anyMatch(r -> takes(r, call) && match(r.segments(), other).isPresent())
-                ? Optional.of(
-                        CleanPath.moved(
-                                call, slash ? path.substring(0, path.length() - 1) : path + "/"))
-                : Optional.empty();
-    }
-
-    private static Optional<List<String>> match(List<String> template, List<String> segments) {
-        if (template.size() != segments.size()) {
-            return Optional.empty();
-        }
-        List<String> variables = new ArrayList<>(2);
-        for (int i = 0; i < template.size(); i++) {
-            if (template.get(i).startsWith("{") && !segments.get(i).isEmpty()) {
-                variables.add(segments.get(i));
-            } else if (!template.get(i).equals(segments.get(i))) {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(variables);
+        String other = path.endsWith("/") ? path.substring(0, path.length() - 1) : path + "/";
+        return Optional.ofNullable(first(matches(other), call))
+                .map(found -> CleanPath.moved(call, other));
     }
 }

@@ -68,7 +68,9 @@ public record ApiRoute(
     }
 
     static String key(String method, String path) {
-        return method + " " + PLACEHOLDER.matcher(path).replaceAll("{}");
+        return method
+                + " "
+                + (path.contains("{") ? PLACEHOLDER.matcher(path).replaceAll("{}") : path);
     }
 
     /**

@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.http.access;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.Histograms;
 import org.pdtoolkit.net.observe.MetricRegistry;
@@ -20,6 +21,7 @@ final class RequestTimes {
     private static final int LABEL_CHARS_MAX = 64;
     private static final long FIRST_NANOS = 500_000;
     private static final int BOUNDS = 16;
+    private static final Pattern UNPRINTABLE = Pattern.compile("[^ -~]");
 
     private record Series(String service, String caller, String ip) {
         String[] labels() {
@@ -59,8 +61,9 @@ final class RequestTimes {
     }
 
     private static String label(String text) {
-        return text.substring(0, Math.min(text.length(), LABEL_CHARS_MAX))
-                .replaceAll("[^ -~]", "?");
+        return UNPRINTABLE
+                .matcher(text.substring(0, Math.min(text.length(), LABEL_CHARS_MAX)))
+                .replaceAll("?");
     }
 
     private synchronized Histogram histogram(Series series, long nowNanos) {
