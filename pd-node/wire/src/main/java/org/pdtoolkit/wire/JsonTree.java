@@ -10,7 +10,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.units.PlainTree;
 
@@ -103,10 +102,10 @@ public final class JsonTree {
 
     private Object scalar() throws IOException {
         return switch (parser.currentToken()) {
-            case VALUE_NUMBER_INT -> {
-                BigInteger number = parser.getBigIntegerValue();
-                yield number.bitLength() < Long.SIZE ? (Object) number.longValue() : finite(number);
-            }
+            case VALUE_NUMBER_INT ->
+                    parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                            ? finite(parser.getBigIntegerValue())
+                            : (Object) parser.getLongValue();
             case VALUE_NUMBER_FLOAT -> decimal();
             default -> string(parser.getText());
         };

@@ -10,13 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigTable.Row;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.units.LastResult;
 import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
@@ -49,7 +52,16 @@ public final class ConfigDocument {
      */
     private static final String DEFAULT_RULE = KeyPath.rulePath("pd", "default");
 
+    /** Many requests and every record reader need the stored settings, which seldom change. */
+    private static final LastResult<List<Bytes>, ConfigDocument> STORED =
+            new LastResult<>(records -> parse(records.get(0), records.get(1)));
+
     private final Map<String, Object> tree;
+
+    /** The results of {@link #json}, because validating a value may parse it or walk a map. */
+    private final Map<Row<?>, Optional<Object>> effective = new ConcurrentHashMap<>();
+
+    private volatile Settings settings;
 
     private ConfigDocument(Map<String, Object> tree) {
         this.tree = tree;
@@ -57,7 +69,7 @@ public final class ConfigDocument {
 
     /** Loads the stored configuration. Does not throw if the stored value is malformed. */
     public static ConfigDocument of(Records records) {
-        return parse(records.get(KeyPath.CONFIG), records.get(DEFAULT_RULE));
+        return STORED.of(Arrays.asList(records.get(KeyPath.CONFIG), records.get(DEFAULT_RULE)));
     }
 
     /**
@@ -132,6 +144,16 @@ public final class ConfigDocument {
 
     /** Returns a setting's effective value as a {@link JsonTree} value. */
     public Object json(Row<?> row) {
+        // A default may depend on another setting, so computeIfAbsent would be recursive.
+        Optional<Object> value = effective.get(row);
+        if (value == null) {
+            value = Optional.ofNullable(validated(row));
+            effective.put(row, value);
+        }
+        return value.orElse(null);
+    }
+
+    private Object validated(Row<?> row) {
         Object value = stored(row.names());
         if (value != null && !row.range().contains(value)) {
             value = row.range().nearest().apply(value);
@@ -264,14 +286,21 @@ public final class ConfigDocument {
 
     /** Returns all settings that scheduling reads. */
     public Settings settings() {
-        Settings settings = Settings.DEFAULTS;
+        if (settings == null) {
+            settings = readSettings();
+        }
+        return settings;
+    }
+
+    private Settings readSettings() {
+        Settings read = Settings.DEFAULTS;
         for (Setting setting : Setting.values()) {
             Row<?> row = ConfigTable.row(setting.path());
             if (isSet(row) || !Objects.equals(defaultJson(row), row.defaultJson())) {
-                settings = settings.with(setting, get(row));
+                read = read.with(setting, get(row));
             }
         }
-        return settings;
+        return read;
     }
 
     /** Returns the cluster version, which is that of the oldest store. */
@@ -331,7 +360,9 @@ public final class ConfigDocument {
                         (id, old) -> limit == null ? null : checked(limit)));
         // Compare the encoded JSON, not the maps: a rate of 15.0 is parsed back as a Long, which
         // does not equal the Double.
-        boolean unchanged = JsonTree.encode(all).equals(JsonTree.encode(before));
+        boolean unchanged =
+                all.size() == object(before).size()
+                        && JsonTree.encode(all).equals(JsonTree.encode(before));
         return unchanged ? this : put(all, STORE_LIMIT.names());
     }
 

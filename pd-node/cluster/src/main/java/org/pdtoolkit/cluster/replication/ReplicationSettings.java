@@ -5,6 +5,7 @@ import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.schedule.replication.DrZones;
+import org.pdtoolkit.units.LastResult;
 
 /**
  * The {@code replication-mode} section of the cluster configuration.
@@ -17,8 +18,15 @@ record ReplicationSettings(boolean drAutoSync, String name, DrZones places, bool
 
     private static final String DR = "dr-auto-sync";
 
+    /** The response to every store heartbeat needs these settings. */
+    private static final LastResult<ConfigDocument, ReplicationSettings> CURRENT =
+            new LastResult<>(ReplicationSettings::read);
+
     static ReplicationSettings of(Records records) {
-        ConfigDocument config = ConfigDocument.of(records);
+        return CURRENT.of(ConfigDocument.of(records));
+    }
+
+    private static ReplicationSettings read(ConfigDocument config) {
         String name = config.get(ReplicationRows.REPLICATION_MODE);
         return new ReplicationSettings(
                 name.toLowerCase(Locale.ROOT).replace('_', '-').equals(DR),

@@ -18,6 +18,7 @@ import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.units.LastResult;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 
@@ -36,7 +37,7 @@ public final class ConfigItems {
 
     private final ReplicatedConfig config;
     private final ControllerSettings controller;
-    private final WholeConfig names;
+    private final LastResult<ConfigDocument, Map<String, Object>> names;
     private final Supplier<List<String>> clientUrls;
     private final Consumer<String> logLevel;
 
@@ -55,7 +56,7 @@ public final class ConfigItems {
             Consumer<String> logLevel) {
         this.config = config;
         this.controller = controller;
-        this.names = names;
+        this.names = new LastResult<>(names::whole);
         this.clientUrls = clientUrls;
         this.logLevel = logLevel;
     }
@@ -94,9 +95,9 @@ public final class ConfigItems {
                 .thenRun(() -> levels.forEach(logLevel));
     }
 
-    /** Returns the stored settings of the resource group controller. */
+    /** Returns this member's copy of the settings of the resource group controller. */
     public CompletableFuture<Map<String, Object>> controller() {
-        return controller.read();
+        return controller.readLocal();
     }
 
     private CompletableFuture<Void> setController(Map<String, Object> values) {
@@ -113,7 +114,7 @@ public final class ConfigItems {
     public List<String> resolve(String name) {
         return name.contains(".")
                 ? Arrays.asList(name.split("\\.", -1))
-                : find(name, names.whole(ConfigDocument.EMPTY));
+                : find(name, names.of(ConfigDocument.EMPTY));
     }
 
     private List<String> path(String name) {

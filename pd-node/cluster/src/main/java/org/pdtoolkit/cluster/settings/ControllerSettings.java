@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.settings;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.units.LastResult;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
@@ -34,6 +36,10 @@ public final class ControllerSettings {
 
     private static final int ATTEMPTS = 5;
 
+    private final LastResult<KeyValue, Map<String, Object>> shown =
+            new LastResult<>(pair ->
+                    Collections.unmodifiableMap(ConfigView.section(document(pair), SECTION)));
+
     private final PdKv kv;
 
     public ControllerSettings(PdKv kv) {
@@ -47,7 +53,13 @@ public final class ControllerSettings {
 
     /** Returns the current settings as a {@link JsonTree} value. */
     public CompletableFuture<Map<String, Object>> read() {
-        return stored().thenApply(pair -> ConfigView.section(document(pair), SECTION));
+        return stored().thenApply(shown::of);
+    }
+
+    /** Like {@link #read}, but from this member's copy, without a round of the quorum. */
+    CompletableFuture<Map<String, Object>> readLocal() {
+        return kv.read(Op.Range.of(KEY).asSerializable())
+                .thenApply(found -> shown.of(found.first()));
     }
 
     private CompletableFuture<KeyValue> stored() {

@@ -35,6 +35,7 @@ import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.units.LastResult;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 
@@ -47,6 +48,10 @@ import org.pdtoolkit.wire.ConfigErrors;
  */
 public final class ReplicatedConfig {
     private static final int ATTEMPTS = 5;
+
+    private final LastResult<Records, ConfigDocument> shown =
+            new LastResult<>(
+                    records -> expanded(ConfigDocument.of(records), records.under(KeyPath.STORES)));
 
     private final PdScheduling cluster;
     private final PdKv kv;
@@ -65,8 +70,7 @@ public final class ReplicatedConfig {
     public CompletableFuture<ConfigDocument> read() {
         Records records = cluster.records();
         if (!records.paths().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    expanded(ConfigDocument.of(records), records.under(KeyPath.STORES)));
+            return CompletableFuture.completedFuture(shown.of(records));
         }
         Bytes prefix = kv.key(KeyPath.STORES);
         return kv.read(Op.Range.of(kv.key(KeyPath.CONFIG)))

@@ -1,6 +1,8 @@
 package org.pdtoolkit.schedule.option;
 
 import java.util.Arrays;
+import java.util.regex.Pattern;
+import org.pdtoolkit.units.LastResult;
 
 /**
  * A TiKV feature that is available from a certain version on. {@link Setting#CLUSTER_VERSION} holds
@@ -21,9 +23,13 @@ public enum Feature {
         @Override
         public boolean supported(Settings settings) {
             return super.supported(settings)
-                    && !settings.text(Setting.CLUSTER_VERSION).matches("v?9\\.0\\.0-alpha.*");
+                    && !ALPHA_9.matcher(settings.text(Setting.CLUSTER_VERSION)).matches();
         }
     };
+
+    static final Pattern ALPHA_9 = Pattern.compile("v?9\\.0\\.0-alpha.*");
+
+    private static final LastResult<String, int[]> PARTS = new LastResult<>(Feature::parts);
 
     private final int[] since;
 
@@ -38,7 +44,7 @@ public enum Feature {
     public boolean supported(Settings settings) {
         String version = settings.text(Setting.CLUSTER_VERSION);
         return version.equals(Setting.CLUSTER_VERSION.defaultValue())
-                || Arrays.compare(parts(version), since) >= 0;
+                || Arrays.compare(PARTS.of(version), since) >= 0;
     }
 
     /**

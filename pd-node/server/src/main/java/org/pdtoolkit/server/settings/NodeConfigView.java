@@ -19,6 +19,7 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
+import org.pdtoolkit.units.LastResult;
 
 /**
  * Builds the response of {@code GET /config} from this member's configuration and the replicated
@@ -30,6 +31,10 @@ public final class NodeConfigView implements WholeConfig {
 
     private final NodeConfig node;
     private final Supplier<String> logLevel;
+
+    /** The response by log level, with placeholders that fix the order of the other sections. */
+    private final LastResult<String, Map<String, Object>> ofMember =
+            new LastResult<>(this::ofMember);
 
     /**
      * Creates the view.
@@ -43,15 +48,29 @@ public final class NodeConfigView implements WholeConfig {
 
     @Override
     public Map<String, Object> whole(ConfigDocument config) {
-        Map<String, Object> whole = startupOptions();
+        Map<String, Object> whole = new LinkedHashMap<>(ofMember.of(logLevel.get()));
         whole.put("schedule", ConfigView.schedule(config));
-        whole.put("replication", ConfigView.section(config, "replication"));
-        whole.put("pd-server", ConfigView.section(config, "pd-server"));
+        for (String section :
+                List.of(
+                        "replication",
+                        "pd-server",
+                        "replication-mode",
+                        "keyspace",
+                        "micro-service")) {
+            whole.put(section, ConfigView.section(config, section));
+        }
         whole.put("cluster-version", config.clusterVersion().toString());
+        whole.put("label-property", ConfigView.labelProperties(config));
+        return whole;
+    }
+
+    private Map<String, Object> ofMember(String level) {
+        Map<String, Object> whole = startupOptions(level);
+        whole.putAll(fields("schedule", "replication", "pd-server", "cluster-version"));
         whole.put("labels", node.labels());
         whole.putAll(storage());
         whole.put("security", security());
-        whole.put("label-property", ConfigView.labelProperties(config));
+        whole.putAll(fields("label-property"));
         whole.put(
                 "dashboard",
                 fields(
@@ -64,15 +83,13 @@ public final class NodeConfigView implements WholeConfig {
                         "enable-telemetry=false",
                         "enable-experimental=false",
                         "disable-custom-prom-addr=false"));
-        whole.put("replication-mode", ConfigView.section(config, "replication-mode"));
-        whole.put("keyspace", ConfigView.section(config, "keyspace"));
-        whole.put("micro-service", ConfigView.section(config, "micro-service"));
+        whole.putAll(fields("replication-mode", "keyspace", "micro-service"));
         whole.put("controller", ControllerSettings.defaults());
         whole.put("metering", Map.of());
         return whole;
     }
 
-    private Map<String, Object> startupOptions() {
+    private Map<String, Object> startupOptions(String level) {
         Map<String, Object> start = new LinkedHashMap<>();
         start.put("client-urls", joined(node.clientUrls()));
         start.put("peer-urls", joined(node.peerUrls()));
@@ -90,7 +107,7 @@ public final class NodeConfigView implements WholeConfig {
         start.put("initial-cluster-token", node.initialClusterToken());
         start.put("join", node.join().map(NodeConfigView::joined).orElse(""));
         start.put("lease", (long) node.leaseSeconds());
-        start.put("log", log());
+        start.put("log", log(level));
         start.put("max-concurrent-tso-proxy-streamings", 5_000L);
         start.put("tso-proxy-recv-from-client-timeout", "1h0m0s");
         start.put("tso-save-interval", GoDuration.formatMillis(node.tsoSaveIntervalMillis()));
@@ -110,14 +127,14 @@ public final class NodeConfigView implements WholeConfig {
         return String.join(",", urls.stream().map(URI::toString).toList());
     }
 
-    private Map<String, Object> log() {
+    private Map<String, Object> log(String level) {
         Map<String, Object> file = new LinkedHashMap<>();
         file.put("filename", text(node.logFile()));
         file.put("max-size", node.logFile().isPresent() ? node.logFileMaxBytes() / MIB : 0L);
         file.put("max-days", (long) node.logFileMaxDays());
         file.put("max-backups", (long) node.logFileMaxBackups());
         Map<String, Object> log = new LinkedHashMap<>();
-        log.put("level", logLevel.get());
+        log.put("level", level);
         log.put("format", node.logFormat());
         log.put("disable-timestamp", false);
         log.put("file", file);
