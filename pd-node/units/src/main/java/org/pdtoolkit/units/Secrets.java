@@ -96,7 +96,9 @@ public final class Secrets {
 
     /** Returns whether the value of a field or label with this name is a secret. */
     public static boolean isSecretName(String name) {
-        return !name.equals("next_page_token") && FIELD.matcher(name).matches();
+        return containsAny(name.toLowerCase(Locale.ROOT), NAMED.markers())
+                && !name.equals("next_page_token")
+                && FIELD.matcher(name).matches();
     }
 
     /**
@@ -157,13 +159,19 @@ public final class Secrets {
         String lower = text.toLowerCase(Locale.ROOT);
         String result = text;
         for (Rule rule : rules) {
-            for (String marker : rule.markers()) {
-                if (lower.contains(marker)) {
-                    result = rule.pattern().matcher(result).replaceAll(rule.replacement());
-                    break;
-                }
+            if (containsAny(lower, rule.markers())) {
+                result = rule.pattern().matcher(result).replaceAll(rule.replacement());
             }
         }
         return result;
+    }
+
+    private static boolean containsAny(String text, List<String> markers) {
+        for (String marker : markers) {
+            if (text.contains(marker)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

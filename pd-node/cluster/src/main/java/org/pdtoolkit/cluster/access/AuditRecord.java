@@ -40,7 +40,9 @@ public record AuditRecord(
 
     /** Returns a copy that names the caller's TiDB servers. */
     public AuditRecord withTidb(String servers) {
-        return new AuditRecord(request, status, result, changes, note, summary, servers);
+        return servers.equals(tidb)
+                ? this
+                : new AuditRecord(request, status, result, changes, note, summary, servers);
     }
 
     /**

@@ -34,6 +34,7 @@ final class AuditSecrets {
     private static final Pattern JSON_START = Pattern.compile("\\[?[{\"]");
     private static final Pattern SEGMENT = Pattern.compile("[^/]++");
     private static final Pattern PARAMETER = Pattern.compile("([^?&=]*+=)?([^&]*+)");
+    private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final String HIDDEN_STRING = '"' + Secrets.HIDDEN + '"';
 
     /** An object or array of a body. */
@@ -95,7 +96,7 @@ final class AuditSecrets {
     /** Decodes percent escapes, and keeps those that are invalid or truncated. */
     private static String decode(String encoded) {
         return URLDecoder.decode(
-                encoded.replaceAll("%(?!\\p{XDigit}{2})", "%25"), StandardCharsets.UTF_8);
+                BAD_ESCAPE.matcher(encoded).replaceAll("%25"), StandardCharsets.UTF_8);
     }
 
     /** Hides the secrets in a response, which is JSON or a message that may quote a value. */

@@ -48,6 +48,7 @@ public final class AuditStore {
 
     private static final Pattern NUMBER =
             Pattern.compile(Pattern.quote(KeyPath.AUDIT_LOG) + "00([0-9]{18})$");
+    private static final Pattern HEAD_NUMBER = Pattern.compile("[0-9]{1,18}");
     private static final String PREVIOUS = "previous_hash";
 
     private final ReplicatedKv kv;
@@ -70,7 +71,7 @@ public final class AuditStore {
                 return new Head(0, "", 0);
             }
             String[] words = stored.value().toUtf8().split(" ", 2);
-            boolean valid = words.length == 2 && words[0].matches("[0-9]{1,18}");
+            boolean valid = words.length == 2 && HEAD_NUMBER.matcher(words[0]).matches();
             return new Head(
                     valid ? Long.parseLong(words[0]) : 0,
                     valid ? words[1] : "",
@@ -90,10 +91,10 @@ public final class AuditStore {
         this.executor = executor;
     }
 
-    /** Returns whether the storage quota leaves room for the record. */
-    public boolean hasSpace(AuditRecord record) {
+    /** Returns whether the storage quota leaves room for an encoded record. */
+    public boolean hasSpace(Bytes record) {
         try {
-            kv.requireSpace(Op.Put.of(key(0), JsonTree.encode(record.toJson())));
+            kv.requireSpace(Op.Put.of(key(0), record));
             return true;
         } catch (KvException full) {
             return false;
@@ -122,6 +123,8 @@ public final class AuditStore {
 
         private Bytes value;
 
+        private boolean repeated;
+
         private Append(AuditRecord record, long missed) {
             this.record = record;
             this.missed = missed;
@@ -138,10 +141,12 @@ public final class AuditStore {
                 // The key contains the cluster id, which this member does not know yet.
                 return CompletableFuture.completedFuture(false);
             }
+            // The transaction compares the head, so a first attempt may use this member's copy.
             CompletableFuture<Op.Txn> next =
                     sent != null
                             ? CompletableFuture.completedFuture(sent)
-                            : head(false).thenApply(this::transaction);
+                            : head(!repeated).thenApply(this::transaction);
+            repeated = true;
             return next.thenCompose(kv::txn)
                     .handle((result, failure) -> failure == null && isStored(result));
         }

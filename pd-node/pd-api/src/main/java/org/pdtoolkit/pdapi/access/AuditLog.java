@@ -11,6 +11,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.logging.log4j.Marker;
 import org.apache.logging.log4j.MarkerManager;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.AuditRecord;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.access.RateLimit;
@@ -61,8 +62,7 @@ public final class AuditLog {
      * @return a future that completes when the record is stored or dropped; it never fails
      */
     synchronized CompletableFuture<Void> append(AuditRecord record) {
-        logOnly(record);
-        if (!store.hasSpace(record) || !limiter.tryAcquire(nanos.getAsLong())) {
+        if (!store.hasSpace(logOnly(record)) || !limiter.tryAcquire(nanos.getAsLong())) {
             missed.incrementAndGet();
             return CompletableFuture.completedFuture(null);
         }
@@ -85,12 +85,14 @@ public final class AuditLog {
         return last.copy();
     }
 
-    /** Writes a record to this member's log. */
-    static void logOnly(AuditRecord record) {
-        LOG.info(
-                RECORD,
-                "audit: {}",
-                JsonTree.encode(redacted(record.toJson(), Redaction.current())).toUtf8());
+    /** Writes a record to this member's log, and returns its JSON before any redaction. */
+    static Bytes logOnly(AuditRecord record) {
+        Map<String, Object> fields = record.toJson();
+        Bytes json = JsonTree.encode(fields);
+        Redaction mode = Redaction.current();
+        Bytes shown = mode == Redaction.OFF ? json : JsonTree.encode(redacted(fields, mode));
+        LOG.info(RECORD, "audit: {}", shown.toUtf8());
+        return json;
     }
 
     private static CompletableFuture<Optional<Boolean>> attempt(AuditStore.Append append) {

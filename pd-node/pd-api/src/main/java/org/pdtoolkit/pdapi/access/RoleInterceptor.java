@@ -140,8 +140,11 @@ public final class RoleInterceptor implements ServerInterceptor {
             if (denied) {
                 return;
             }
-            record(responseError.map(Status.UNKNOWN::withDescription).orElse(status));
-            super.close(status, trailers);
+            try {
+                super.close(status, trailers);
+            } finally {
+                record(responseError.map(Status.UNKNOWN::withDescription).orElse(status));
+            }
         }
 
         private void record(Status status) {
