@@ -257,11 +257,13 @@ final class GcRecords {
 
     private static long timestamp(Map<?, ?> fields, String name) {
         Object value = fields.get(name);
-        if (value instanceof Long || value instanceof BigInteger) {
-            BigInteger number = new BigInteger(value.toString());
-            if (number.signum() >= 0 && number.bitLength() <= Long.SIZE) {
-                return number.longValue();
-            }
+        if (value instanceof Long number && number >= 0) {
+            return number;
+        }
+        if (value instanceof BigInteger large
+                && large.signum() >= 0
+                && large.bitLength() <= Long.SIZE) {
+            return large.longValue();
         }
         throw new IllegalArgumentException(
                 name + " is not a timestamp: expected an unsigned 64-bit integer");

@@ -35,8 +35,9 @@ public record GcState(
     public record Session(Bytes server, long startTs) {}
 
     public GcState {
-        barriers = Collections.unmodifiableMap(new TreeMap<>(barriers));
-        globalBarriers = Collections.unmodifiableMap(new TreeMap<>(globalBarriers));
+        // A sorted map is copied in linear time.
+        barriers = Collections.unmodifiableSortedMap(new TreeMap<>(barriers));
+        globalBarriers = Collections.unmodifiableSortedMap(new TreeMap<>(globalBarriers));
         Objects.requireNonNull(oldestSession, "oldestSession");
     }
 

@@ -1,7 +1,9 @@
 package org.pdtoolkit.cluster.resource;
 
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.PrimitiveIterator;
 import java.util.TreeMap;
 
 /**
@@ -267,8 +269,8 @@ final class GroupTokens {
             only.limit(plain.fillRate(), plain.burst());
             return;
         }
-        Map<Long, Double> rates = rates(plain.fillRate());
-        clients.forEach((id, client) -> share(client, rates.get(id), plain, fresh));
+        PrimitiveIterator.OfDouble rates = Arrays.stream(rates(plain.fillRate())).iterator();
+        clients.values().forEach(client -> share(client, rates.nextDouble(), plain, fresh));
     }
 
     private void share(ClientTokens client, double rate, TokenLimit plain, double fresh) {
@@ -285,32 +287,23 @@ final class GroupTokens {
         client.limit(rate, (long) burst);
     }
 
-    /**
-     * Divides the fill rate {@code whole} among the clients, and returns the rates by client id.
-     */
-    private Map<Long, Double> rates(double whole) {
+    /** Divides the fill rate {@code whole} among the clients, in the order of their ids. */
+    private double[] rates(double whole) {
         double even = whole / clients.size();
-        Map<Long, Double> rates = new TreeMap<>();
-        Map<Long, Double> wishes = new TreeMap<>();
+        double[] rates = new double[clients.size()];
+        double[] wishes = new double[rates.length];
         double left = whole;
         double wished = 0;
-        for (long id : clients.keySet()) {
+        int at = 0;
+        for (Long id : clients.keySet()) {
             Demand demand = demands.get(id);
-            double rate = demand.known() ? Math.min(demand.tokensPerSecond(), even) : even;
-            double wish = demand.tokensPerSecond() - rate;
-            if (wish > 0) {
-                wishes.put(id, wish);
-                wished += wish;
-            }
-            rates.put(id, rate);
-            left -= rate;
+            rates[at] = demand.known() ? Math.min(demand.tokensPerSecond(), even) : even;
+            wishes[at] = Math.max(0, demand.tokensPerSecond() - rates[at]);
+            wished += wishes[at];
+            left -= rates[at++];
         }
-        for (Map.Entry<Long, Double> rate : rates.entrySet()) {
-            double more =
-                    wishes.isEmpty()
-                            ? left / clients.size()
-                            : left * wishes.getOrDefault(rate.getKey(), 0.0) / wished;
-            rate.setValue(rate.getValue() + Math.max(0, more));
+        for (int i = 0; i < rates.length; i++) {
+            rates[i] += Math.max(0, wished == 0 ? left / rates.length : left * wishes[i] / wished);
         }
         return rates;
     }

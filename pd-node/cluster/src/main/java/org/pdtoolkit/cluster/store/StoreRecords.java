@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
@@ -25,6 +26,7 @@ import org.pdtoolkit.wire.metapb.StoreState;
 
 /** Loads the persisted store metadata and weights into the scheduling state. */
 public final class StoreRecords implements RecordReader {
+    private static final Pattern NOT_DIGITS = Pattern.compile("\\D+");
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -77,7 +79,11 @@ public final class StoreRecords implements RecordReader {
         StoreLimitConfig limits = new StoreLimitConfig(ConfigDocument.of(records));
         for (String path : changed) {
             try {
-                read(Long.parseUnsignedLong(path.replaceAll("\\D", "")), records, limits, cluster);
+                read(
+                        Long.parseUnsignedLong(NOT_DIGITS.matcher(path).replaceAll("")),
+                        records,
+                        limits,
+                        cluster);
             } catch (NumberFormatException e) {
                 if (records.get(path) != null) {
                     cluster.failures()
