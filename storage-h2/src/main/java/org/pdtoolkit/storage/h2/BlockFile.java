@@ -9,6 +9,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -38,10 +39,10 @@ import org.pdtoolkit.storage.support.Fuse;
  * length 8 | count 4 | { number 8 | head 2 | tail 2 | head bytes | tail bytes } …
  * </pre>
  *
- * <p>{@code length} is the file length in blocks. The longest run of zeros in each block is
- * omitted. When the journal is full, a checkpoint writes the blocks in place and syncs them before
- * the journal starts its next round. Opening the file replays the journal. A block is thus
- * overwritten only while the journal holds its content, so a torn block is never read.
+ * <p>{@code length} is the file length in blocks. One long run of zeros in each block is omitted.
+ * When the journal is full, a checkpoint writes the blocks in place and syncs them before the
+ * journal starts its next round. Opening the file replays the journal. A block is thus overwritten
+ * only while the journal holds its content, so a torn block is never read.
  *
  * <p>Only one thread may write. Any thread may call {@link #read} and {@link #length}, except
  * during {@link #discard}.
@@ -55,6 +56,10 @@ final class BlockFile implements AutoCloseable {
     private static final long MAGIC = 0x5044424c4f434b53L;
     private static final int VERSION = 1;
     private static final int RUN_BLOCKS_MAX = 64;
+    private static final byte[] ZEROS = new byte[BLOCK];
+
+    /** The search for zeros probes at this distance, so it may miss a shorter run. */
+    private static final int ZEROS_MIN = 64;
 
     /** Keeps every file offset within a {@code long}. */
     private static final long BLOCKS_MAX = Long.MAX_VALUE / SLOT;
@@ -529,32 +534,23 @@ final class BlockFile implements AutoCloseable {
         ByteBuffer batch = ByteBuffer.allocate(12 + blocks.size() * (12 + BLOCK));
         batch.putLong(length).putInt(blocks.size());
         blocks.forEach((number, block) -> {
-            int head = 0;
+            int head = BLOCK;
             int tail = 0;
-            int longest = 0;
-            for (int at = 0; at + longest < BLOCK; ) {
-                // Find the block's longest run of zeros. A run that starts here and beats
-                // the longest so far must include the byte at offset (at + longest), so
-                // scan backward from that byte.
-                int start = at + longest;
-                while (start >= at && block[start] == 0) {
+            for (int probe = 0; probe < BLOCK; probe += ZEROS_MIN) {
+                if (block[probe] != 0) {
+                    continue;
+                }
+                int start = probe;
+                while (start > 0 && block[start - 1] == 0) {
                     start--;
                 }
-                if (start < at) {
-                    int end = at + longest + 1;
-                    while (end < BLOCK && block[end] == 0) {
-                        end++;
-                    }
-                    head = at;
-                    longest = end - at;
-                    start = end;
+                int zeros = Arrays.mismatch(block, probe, BLOCK, ZEROS, probe, BLOCK);
+                int end = zeros < 0 ? BLOCK : probe + zeros;
+                if (end - start > BLOCK - head - tail) {
+                    head = start;
+                    tail = BLOCK - end;
                 }
-                at = start + 1;
-            }
-            if (longest > 0) {
-                tail = BLOCK - head - longest;
-            } else {
-                head = BLOCK;
+                probe = end / ZEROS_MIN * ZEROS_MIN;
             }
             batch.putLong(number).putShort((short) head).putShort((short) tail);
             batch.put(block, 0, head).put(block, BLOCK - tail, tail);

@@ -192,7 +192,7 @@ final class H2LogStore implements LogStore {
                 newLast,
                 () -> {
                     for (LogRecord entry : appended) {
-                        entries.put(entry.index(), EntryType.Entry.of(entry));
+                        AppendingPut.put(entries, entry.index(), EntryType.Entry.of(entry));
                     }
                     for (long i = last; i > newLast; i--) {
                         entries.remove(i);

@@ -181,7 +181,7 @@ final class H2OrderedStore implements OrderedStore {
                 if (write.value() == null) {
                     map.remove(write.key());
                 } else {
-                    map.put(write.key(), write.value());
+                    AppendingPut.put(map, write.key(), write.value());
                 }
             }
             records.put(RECORD, encode(applied, generation));
@@ -219,7 +219,7 @@ final class H2OrderedStore implements OrderedStore {
             while (writes.hasNext()) {
                 Batch.Write write = writes.next();
                 Contract.requireReplacement(write);
-                filled.get(write.space()).put(write.key(), write.value());
+                AppendingPut.put(filled.get(write.space()), write.key(), write.value());
                 if (store.shouldSave()) {
                     save();
                 }

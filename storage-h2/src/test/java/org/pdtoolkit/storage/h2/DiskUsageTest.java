@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
@@ -313,6 +314,70 @@ class DiskUsageTest {
             written = 0;
             log.append(log.hardState(), List.of());
             assertEquals(2 * Journal.SECTOR, written);
+        }
+    }
+
+    /** The journal and the block file each take one copy, and a split of a parent another. */
+    @ParameterizedTest
+    @ValueSource(ints = {60_000, 300_000, 1_500_000})
+    void anAppendDoesNotWriteTheLargeValueBeforeItAgain(int valueBytes) {
+        int count = 40;
+        try (Storage storage = open(Map.of())) {
+            storage.log().initialize(Bytes.EMPTY);
+            for (long i = 1; i <= count; i++) {
+                Bytes key = Bytes.ofLong(i);
+                expected.put(key, value(valueBytes));
+                storage.log()
+                        .append(
+                                HardState.EMPTY,
+                                List.of(new LogRecord(1, i, 0, expected.get(key))));
+                storage.ordered()
+                        .commit(
+                                new Batch().put(Space.HISTORY, key, expected.get(key)),
+                                next(storage.ordered()));
+                storage.ordered().sync();
+            }
+        }
+        double copies = written / (2.0 * count * valueBytes);
+        assertTrue(copies < 3.5, copies + " copies of each value");
+        try (Storage storage = open(Map.of())) {
+            assertEquals(
+                    List.copyOf(expected.values()),
+                    storage.log().read(1, count + 1, Long.MAX_VALUE).stream()
+                            .map(LogRecord::data)
+                            .toList());
+            assertDefragmented(storage.ordered());
+            delete(storage.ordered(), 100);
+            assertDefragmented(storage.ordered());
+        }
+    }
+
+    /** Mixes appends of any size with other changes, so that full leaves appear anywhere. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void leavesThatAppendsHaveKeptSurviveCollectionsAndPowerLosses(long seed) {
+        random = new Random(seed);
+        long last = 0;
+        for (int round = 0; round < 12; round++) {
+            Storage storage = open(OPTIONS);
+            OrderedStore store = storage.ordered();
+            assertEquals(expected, contents(store), "round " + round);
+            for (int i = 0; i < 150; i++) {
+                Bytes key =
+                        Bytes.ofLong(
+                                random.nextInt(5) == 0 ? random.nextLong(last + 1) : (last += 3));
+                expected.put(key, value(random.nextInt(random.nextInt(4) == 0 ? 20_000 : 200)));
+                store.commit(new Batch().put(Space.HISTORY, key, expected.get(key)), next(store));
+                if (random.nextInt(3) == 0) {
+                    store.sync();
+                }
+            }
+            delete(store, 40);
+            store.sync();
+            disk = disk.afterPowerLoss(SimulatedDisk.Survivors.NONE, 0);
+        }
+        try (Storage storage = open(OPTIONS)) {
+            assertDefragmented(storage.ordered());
         }
     }
 
