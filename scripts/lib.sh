@@ -158,12 +158,13 @@ find_heap_size() {
     [[ ${BASH_REMATCH[2]} == [mM] ]] || heap_mib=$((heap_mib * 1024))
 }
 
-# Sets jvm_flags to the JVM flags of pd-node. PD_NODE_HEAP sets the heap's limit. PD_NODE_JAVA_OPTS
-# replaces the heap and collector flags, and overrides the others.
+# Sets jvm_flags to the JVM flags of a node, or with "pd-tools" to those of the offline tools:
+# find_node_flags DIST [pd-tools]. PD_NODE_HEAP sets the heap's limit. PD_NODE_JAVA_OPTS replaces the heap
+# and collector flags, and overrides the others.
 # Five times higher compile thresholds halve the CPU cost of startup. The network libraries are
 # still compiled early, because a timestamp costs ten times as much until they are.
 find_node_flags() {
-    local dist=$1 path pages='' heap_mib log_flags chosen
+    local dist=$1 program=${2:-pd-node} path pages='' heap_mib log_flags chosen scaling=5
     find_heap_size
     # Followers wait 0.7 seconds for a silent leader. With a million regions, a full collection of
     # the parallel collector takes longer than that. G1 needs no full collection and keeps its
@@ -186,7 +187,8 @@ find_node_flags() {
         defaults+=' -XX:+UseTransparentHugePages'
     fi
     [[ -z ${PD_NODE_JAVA_OPTS:-} ]] || defaults=''
-    IFS=' ' read -r -a jvm_flags <<<"-XX:CompileThresholdScaling=5 $defaults"
+    [[ $program == pd-node ]] || scaling=1
+    IFS=' ' read -r -a jvm_flags <<<"-XX:CompileThresholdScaling=$scaling $defaults"
     # Keep the optimising compiler from compiling the loops that read jars at startup.
     jvm_flags+=(-XX:Tier4BackEdgeThreshold=200000 -XX:Tier4CompileThreshold=75000 -XX:CompileCommand=quiet)
     # With its default inlining, that compiler compiles Netty's deep call chains again for each caller.
@@ -195,12 +197,18 @@ find_node_flags() {
     for path in 'io.grpc.*' 'io.netty.*' 'com.google.protobuf.Coded*'; do
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
     done
+    # Only the optimising compiler uses the processor's SHA instructions, which are ten times as fast.
+    for path in SHA2::implCompress 'DigestBase::implCompressMultiBlock*'; do
+        jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.$path,0.01")
+    done
     jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions)
+    # The tools listen on no port, so their archive may keep its address.
+    [[ $program == pd-node ]] || jvm_flags+=(-XX:ArchiveRelocationMode=0)
     # By default Netty tracks one buffer in 128 for leaks, which costs two stack traces each.
     jvm_flags+=(-Dio.netty.leakDetection.level=disabled)
     # Netty's flight recorder events cannot be archived, and slow down the start.
     jvm_flags+=(-Dio.netty.jfr.enabled=false)
-    add_common_flags "$dist/pd-node.jsa" "${PD_NODE_JAVA_OPTS:-}"
+    add_common_flags "$dist/$program.jsa" "${PD_NODE_JAVA_OPTS:-}"
     yield_to_inherited_options
     # The JVM takes the last value of a flag. The node's text formats depend on the encoding.
     IFS=$' \t\r\n' read -r -d '' -a chosen \

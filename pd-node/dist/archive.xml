@@ -125,6 +125,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${dist.generated}/classes/pd-tools.classes</source>
+      <outputDirectory>lib/pd-toolkit/pd-node</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${dist.generated}/classes/pdctl.classes</source>
       <outputDirectory>lib/pd-toolkit/pdctl</outputDirectory>
       <fileMode>0644</fileMode>

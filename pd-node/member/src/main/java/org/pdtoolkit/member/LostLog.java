@@ -36,7 +36,6 @@ import org.pdtoolkit.storage.support.DurableFiles;
  * salvaged-log} before that log is moved aside, and from there to the new log.
  */
 final class LostLog {
-    private static final Logger LOG = LogManager.getLogger(LostLog.class);
 
     private static final String COPY = "salvaged-log";
     private static final String PARTIAL_COPY = COPY + DurableFiles.TEMPORARY;
@@ -166,7 +165,7 @@ final class LostLog {
                 DurableFiles.syncDirectory(file.toAbsolutePath().getParent());
             }
         }
-        LOG.warn("force-new-cluster: moved the damaged Raft log to {}", aside);
+        log().warn("force-new-cluster: moved the damaged Raft log to {}", aside);
     }
 
     /** Makes the log of the reopened storage continue from the state, and logs what is lost. */
@@ -187,12 +186,17 @@ final class LostLog {
         if (hard.commit() > kept) {
             log.append(new HardState(hard.term(), hard.vote(), kept), List.of());
         }
-        LOG.warn(
-                "force-new-cluster: the Raft log is lost; continuing with the data up to"
-                        + " index {}; {}."
-                        + " PD moves ids and timestamps ahead, as after a restore",
-                kept,
-                LogRemains.loss(kept, committed));
+        log().warn(
+                        "force-new-cluster: the Raft log is lost; continuing with the data up to"
+                                + " index {}; {}."
+                                + " PD moves ids and timestamps ahead, as after a restore",
+                        kept,
+                        LogRemains.loss(kept, committed));
         CommitMark.delete(directory);
+    }
+
+    /** Not a constant, so that the offline tools can call this class without starting Log4j. */
+    private static Logger log() {
+        return LogManager.getLogger(LostLog.class);
     }
 }

@@ -8,7 +8,7 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.disk.LogScan;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.member.group.Membership;
-import org.pdtoolkit.member.loop.ApplyLoop;
+import org.pdtoolkit.member.loop.EntryCheck;
 import org.pdtoolkit.member.loop.HistoryReader;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.NodeStartException;
@@ -95,7 +95,7 @@ public final class StoredGroup {
     public static void requireReadable(LogRecord record) {
         Entry entry = LogScan.entry(record);
         if (entry.type() == EntryType.NORMAL) {
-            if (record.data().size() > 0 && !ApplyLoop.isReadable(entry)) {
+            if (record.data().size() > 0 && !EntryCheck.isReadable(entry)) {
                 throw new IllegalArgumentException("no command that this version can decode");
             }
             return;

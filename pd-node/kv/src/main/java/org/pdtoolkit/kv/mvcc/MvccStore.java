@@ -1,8 +1,8 @@
 package org.pdtoolkit.kv.mvcc;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -187,7 +187,8 @@ public final class MvccStore {
 
     private MvccState load() {
         try (OrderedStore.View view = store.view()) {
-            Map<Bytes, Version> heads = new HashMap<>();
+            // Keys are often created in ascending order, which makes the sort below linear.
+            Map<Bytes, Version> heads = new LinkedHashMap<>();
             long revision = MvccState.FIRST_REVISION;
             Iterator<OrderedStore.Pair> records = view.scan(Space.HISTORY, null, null);
             while (records.hasNext()) {

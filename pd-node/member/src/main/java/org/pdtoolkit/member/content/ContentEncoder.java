@@ -17,6 +17,7 @@ import org.pdtoolkit.storage.Space;
 public final class ContentEncoder implements ContentSink {
     private final DataOutputStream out;
     private final MessageDigest digest = ContentFormat.sha256();
+    private boolean digesting = true;
     private ByteBuffer block = ByteBuffer.allocate(2 * ContentFormat.BLOCK_BYTES);
     private int type = ContentFormat.LOG;
     private boolean begun;
@@ -33,6 +34,13 @@ public final class ContentEncoder implements ContentSink {
     /** Creates an encoder that only computes the digest. */
     public ContentEncoder() {
         this(OutputStream.nullOutputStream());
+    }
+
+    /** Returns an encoder whose stream has the right size, but a wrong digest. */
+    static ContentEncoder withoutDigest(OutputStream out) {
+        ContentEncoder encoder = new ContentEncoder(out);
+        encoder.digesting = false;
+        return encoder;
     }
 
     /** Returns the SHA-256 digest of the encoded stream in hex. Available after {@link #end}. */
@@ -141,7 +149,9 @@ public final class ContentEncoder implements ContentSink {
         crc.update(head.array());
         crc.update(block.array(), 0, block.position());
         write(head.array());
-        digest.update(block.array(), 0, block.position());
+        if (digesting) {
+            digest.update(block.array(), 0, block.position());
+        }
         out.write(block.array(), 0, block.position());
         write(ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
         if (block.capacity() > 2 * ContentFormat.BLOCK_BYTES) {

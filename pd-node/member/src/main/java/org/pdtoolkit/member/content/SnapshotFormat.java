@@ -40,7 +40,11 @@ public final class SnapshotFormat {
      */
     public static void write(OrderedStore.View view, OutputStream target) throws IOException {
         CountingStream out = new CountingStream(target);
-        ContentEncoder encoder = new ContentEncoder(out);
+        write(view, new ContentEncoder(out), out);
+    }
+
+    private static void write(OrderedStore.View view, ContentEncoder encoder, CountingStream out)
+            throws IOException {
         encoder.log(new ContentSink.LogHead(Optional.empty(), HardState.EMPTY, 0, 0));
         encoder.state(view.applied());
         for (Space space : SPACES) {
@@ -57,7 +61,7 @@ public final class SnapshotFormat {
     /** Returns the number of bytes that {@link #write} writes. Scans all the data to compute it. */
     public static long size(OrderedStore.View view) throws IOException {
         CountingStream out = new CountingStream(OutputStream.nullOutputStream());
-        write(view, out);
+        write(view, ContentEncoder.withoutDigest(out), out);
         return out.bytes;
     }
 

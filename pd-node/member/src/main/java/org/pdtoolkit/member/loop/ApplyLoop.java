@@ -35,7 +35,6 @@ import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.raft.ConfChange;
 import org.pdtoolkit.raft.ConfState;
 import org.pdtoolkit.raft.Entry;
-import org.pdtoolkit.raft.EntryType;
 import org.pdtoolkit.raft.Snapshot;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
@@ -424,28 +423,6 @@ public final class ApplyLoop implements Worker {
             Command plain =
                     command instanceof Command.OnBehalf request ? request.command() : command;
             authListener.onChanged(((Command.Auth) plain).change(), done.changed());
-        }
-    }
-
-    /** Returns whether {@link #apply} can decode the entry. Thread-safe. */
-    public static boolean isReadable(Entry entry) {
-        try {
-            if (entry.type() != EntryType.NORMAL) {
-                MemberChange.of(ConfChange.decode(entry));
-                return true;
-            }
-            Envelope envelope = Envelope.decode(entry.data());
-            switch (envelope.kind()) {
-                case KV -> Command.decode(envelope.payload());
-                case PUBLISH -> HistoryEntry.of(envelope);
-                case HASH_ASK -> {
-                    // This kind of entry has no payload to validate.
-                }
-                case HASH_TELL -> CorruptionCheck.Report.decode(envelope.payload());
-            }
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
         }
     }
 

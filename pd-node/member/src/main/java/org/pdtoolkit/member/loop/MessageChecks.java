@@ -21,7 +21,7 @@ final class MessageChecks {
             return false;
         }
         if (message.type() != MessageType.PROP
-                || message.entries().stream().allMatch(ApplyLoop::isReadable)) {
+                || message.entries().stream().allMatch(EntryCheck::isReadable)) {
             return true;
         }
         LOG.warn(

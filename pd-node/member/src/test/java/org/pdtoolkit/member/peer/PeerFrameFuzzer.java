@@ -25,7 +25,7 @@ import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
-import org.pdtoolkit.member.loop.ApplyLoop;
+import org.pdtoolkit.member.loop.EntryCheck;
 import org.pdtoolkit.member.loop.Envelope;
 import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.raft.EntryType;
@@ -148,7 +148,7 @@ class PeerFrameFuzzer {
                 if (in.isReadable()) {
                     EntryType type =
                             EntryType.values()[in.readUnsignedByte() % EntryType.values().length];
-                    ApplyLoop.isReadable(new Entry(1, 1, type, ByteBufUtil.getBytes(in)));
+                    EntryCheck.isReadable(new Entry(1, 1, type, ByteBufUtil.getBytes(in)));
                 }
             }
             default -> roundTrip(in, payload -> HandshakeCodec.read(frame), null);

@@ -25,8 +25,8 @@ class ClassDataTest {
 
     private static final String INSTALLATION =
             """
-            for name in pd-node pdctl; do
-              printf '%s\\n' 'A id: 1' '@lambda-proxy A run' "$ENTRY" >$name/$name.classes
+            for name in pd-node/pd-node pd-node/pd-tools pdctl/pdctl; do
+              printf '%s\\n' 'A id: 1' '@lambda-proxy A run' "$ENTRY" >$name.classes
             done
             echo 'JAVA_VERSION="25"' >"$JVM/release"
             cat >"$JVM/bin/java" <<'END'
@@ -39,7 +39,7 @@ class ClassDataTest {
             END
             chmod +x "$JVM/bin/java"
             JAVA_HOME=$PWD/$JVM scripts/class-data
-            cat pd-node/pd-node.jsa
+            cat pd-node/pd-node.jsa pd-node/pd-tools.jsa
             """;
 
     private static final String TRAINING =
@@ -73,8 +73,10 @@ class ClassDataTest {
         assertTrue(
                 result.output().contains("timed out after 1 s waiting for the certificates"),
                 result.output());
-        for (String list : List.of("lists/pd-node.classes", "lists/pdctl.classes")) {
-            assertEquals("java/lang/Object\n", Files.readString(home.resolve(list)));
+        for (String program : List.of("pd-node", "pd-tools", "pdctl")) {
+            assertEquals(
+                    "java/lang/Object\n",
+                    Files.readString(home.resolve("lists/" + program + ".classes")));
         }
     }
 

@@ -2,6 +2,7 @@ package org.pdtoolkit.tools.certs;
 
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.List;
 import org.pdtoolkit.tools.storage.ToolCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -10,16 +11,16 @@ import picocli.CommandLine.Command;
 @Command(
         name = "pd-node certs",
         description = "Creates and renews the TLS certificates of a small cluster.",
-        subcommands = {
-            IssueCommand.Init.class,
-            IssueCommand.Add.class,
-            RenewCommand.class,
-            ListCommand.class
-        },
         footer = "Example: pd-node certs init tls --member pd1=10.0.1.11 --client admin")
 public final class CertsCommand extends ToolCommand {
     private CertsCommand(Streams streams) {
-        super(streams);
+        super(
+                streams,
+                List.of(
+                        IssueCommand.Init.class,
+                        IssueCommand.Add.class,
+                        RenewCommand.class,
+                        ListCommand.class));
     }
 
     /**
@@ -29,7 +30,7 @@ public final class CertsCommand extends ToolCommand {
      * @return the exit code
      */
     public static int run(String[] args, PrintStream out, PrintStream err) {
-        return of(new Streams(InputStream.nullInputStream(), out, err)).execute(args);
+        return new CertsCommand(new Streams(InputStream.nullInputStream(), out, err)).execute(args);
     }
 
     /** Returns the picocli model, which also generates the man page. */

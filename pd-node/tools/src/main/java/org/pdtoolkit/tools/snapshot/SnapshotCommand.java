@@ -2,6 +2,7 @@ package org.pdtoolkit.tools.snapshot;
 
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.List;
 import org.pdtoolkit.tools.storage.ToolCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -10,17 +11,17 @@ import picocli.CommandLine.Command;
 @Command(
         name = "pd-node snapshot",
         description = "Inspects a saved snapshot, restores a cluster from it, or converts it.",
-        subcommands = {
-            SnapshotStatusCommand.class,
-            SnapshotRestoreCommand.class,
-            SnapshotConvertCommand.class,
-            CheckRecordsCommand.class,
-            RestoreMembersCommand.class
-        },
         footer = "Example: pd-node snapshot status backup.db")
 public final class SnapshotCommand extends ToolCommand {
     private SnapshotCommand(Streams streams) {
-        super(streams);
+        super(
+                streams,
+                List.of(
+                        SnapshotStatusCommand.class,
+                        SnapshotRestoreCommand.class,
+                        SnapshotConvertCommand.class,
+                        CheckRecordsCommand.class,
+                        RestoreMembersCommand.class));
     }
 
     /**
@@ -30,7 +31,7 @@ public final class SnapshotCommand extends ToolCommand {
      * @return the exit code
      */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
-        return of(new Streams(in, out, err)).execute(args);
+        return new SnapshotCommand(new Streams(in, out, err)).execute(args);
     }
 
     /** Returns the picocli model, which also generates the man page. */

@@ -15,6 +15,7 @@ import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.ExportFile;
 import org.pdtoolkit.tools.storage.OfflineException;
+import org.pdtoolkit.tools.storage.Progress;
 import org.pdtoolkit.tools.storage.ProgressCommand;
 import org.pdtoolkit.units.PdRelease;
 import picocli.CommandLine.Command;
@@ -62,7 +63,7 @@ final class SnapshotConvertCommand extends ProgressCommand {
     private String version;
 
     @Override
-    public Integer call() throws IOException {
+    protected int call(Progress progress) throws IOException {
         if (!format.equals(ETCD)) {
             throw usageError("invalid --to '" + format + "': expected " + ETCD);
         }
@@ -94,7 +95,7 @@ final class SnapshotConvertCommand extends ProgressCommand {
                                 new TranslatingSink(
                                         new ToPdServer(target, warnings::add),
                                         new EtcdEncoder(database));
-                        snapshot.read(ContentSink.all(new ContentToKv(translated), progress()));
+                        snapshot.read(ContentSink.all(new ContentToKv(translated), progress));
                     });
             out.stream().write(digest.digest());
             out.publish();

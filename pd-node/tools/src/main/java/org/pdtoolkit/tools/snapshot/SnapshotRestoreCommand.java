@@ -158,7 +158,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
     private boolean skipHashCheck;
 
     @Override
-    public Integer call() throws IOException {
+    protected int call(Progress progress) throws IOException {
         if (markCompacted != (bump != null) || (bump != null && bump < 1)) {
             throw usageError(
                     "--bump-revision N (at least 1) and --mark-compacted must be used together");
@@ -175,7 +175,6 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         SnapshotFile snapshot =
                 SnapshotFile.open(file, skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.REQUIRED);
         List<String> warnings = new ArrayList<>();
-        Progress progress = progress();
         try (NewDirectory target =
                 NewDirectory.begin(directory, new StorageChoice(backend, options.values()))) {
             target.build(sink -> {

@@ -13,7 +13,8 @@ import org.pdtoolkit.member.group.HistoryFormat;
 import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.FormatOption;
-import org.pdtoolkit.tools.storage.OfflineCommand;
+import org.pdtoolkit.tools.storage.Progress;
+import org.pdtoolkit.tools.storage.ProgressCommand;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.wire.Version;
 import picocli.CommandLine.Command;
@@ -29,14 +30,14 @@ import picocli.CommandLine.Parameters;
                 "Verifies a whole snapshot and shows its hash, latest revision, number"
                         + " of keys and size, and the PD cluster id and history if it has them.",
         footer = "Example: pd-node snapshot status backup.db --format json")
-final class SnapshotStatusCommand extends OfflineCommand {
+final class SnapshotStatusCommand extends ProgressCommand {
     @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node, pd-server or etcd.")
     private Path file;
 
     @Mixin private FormatOption format;
 
     @Override
-    public Integer call() throws IOException {
+    protected int call(Progress progress) throws IOException {
         SnapshotFile snapshot = SnapshotFile.open(file, DigestCheck.OPTIONAL_FOR_BBOLT);
         SnapshotSummary seen = SnapshotSummary.of(snapshot, Runtime.getRuntime().maxMemory() / 2);
         EtcdSnapshotReader etcd = new EtcdSnapshotReader(snapshot);

@@ -1,6 +1,7 @@
 package org.pdtoolkit.tools.sql;
 
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.pdtoolkit.bytes.Bytes;
@@ -24,7 +25,10 @@ final class Columns {
     static String text(Bytes bytes) {
         try {
             String text =
-                    StandardCharsets.UTF_8.newDecoder().decode(bytes.asByteBuffer()).toString();
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(bytes.toArray()))
+                            .toString();
             for (int i = 0; i < text.length(); i++) {
                 char c = text.charAt(i);
                 if (Character.isISOControl(c) && c != '\n' && c != '\r' && c != '\t') {

@@ -11,9 +11,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
@@ -34,8 +37,9 @@ import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
- * Decodes a storage's content into the tables of a new H2 database, with a bounded heap. Call
- * {@link #open}, stream the content to this sink, and then call {@link #publish}. Not thread-safe.
+ * Decodes a storage's content into the tables of a new H2 database. The heap must hold the keys,
+ * but not the values. Call {@link #open}, stream the content to this sink, and then call {@link
+ * #publish}. Not thread-safe.
  */
 public final class SqlExport implements ContentSink, AutoCloseable {
     private static final String KEYS_IN_RANGE =
@@ -45,6 +49,12 @@ public final class SqlExport implements ContentSink, AutoCloseable {
     private final DatabaseFile file;
     private Connection connection;
     private Tables tables;
+
+    /** The positions in the history of the records that hold the current value of a key. */
+    private final BitSet live = new BitSet();
+
+    private int position;
+    private long revisionId;
     private long commitIndex;
     private long appliedIndex;
     private long revision = StoredHistory.FIRST_REVISION;
@@ -59,13 +69,33 @@ public final class SqlExport implements ContentSink, AutoCloseable {
         this.file = new DatabaseFile(target);
     }
 
-    public void open() throws IOException {
+    /**
+     * Creates the tables.
+     *
+     * @param view the state that will be streamed
+     */
+    public void open(OrderedStore.View view) throws IOException {
+        findLiveRecords(view);
         try {
             connection = file.open();
             tables = new Tables(connection);
         } catch (SQLException e) {
             throw failure(e);
         }
+    }
+
+    private void findLiveRecords(OrderedStore.View view) {
+        Map<Bytes, Integer> latest = new HashMap<>();
+        Iterator<OrderedStore.Pair> records = view.scan(Space.HISTORY, null, null);
+        for (int at = 0; records.hasNext(); at++) {
+            KeyValue change = StoredHistory.change(records.next());
+            if (change.version() == 0) {
+                latest.remove(change.key());
+            } else {
+                latest.put(change.key(), at);
+            }
+        }
+        latest.values().forEach(live::set);
     }
 
     /** Names the root cause, because H2 wraps an I/O error in several of its own. */
@@ -113,6 +143,7 @@ public final class SqlExport implements ContentSink, AutoCloseable {
         if (space != Space.HISTORY) {
             return;
         }
+        boolean current = live.get(position++);
         KeyValue change = StoredHistory.changeWithValue(pair);
         revision = change.modRevision();
         if (change.key().isEmpty()) {
@@ -125,19 +156,28 @@ public final class SqlExport implements ContentSink, AutoCloseable {
         }
         boolean deleted = change.version() == 0;
         String text = deleted ? null : Columns.text(value);
+        String key = Columns.key(change.key());
+        byte[] binary = deleted || text != null ? null : value.toArray();
+        long size = (long) change.key().size() + value.size();
+        Long created = deleted ? null : change.createRevision();
+        Long version = deleted ? null : change.version();
+        Long lease = change.lease() == 0 ? null : change.lease();
         insert(
                 Table.REVISIONS,
-                tables.nextRevisionId(),
+                ++revisionId,
                 revision,
                 StoredHistory.sub(pair),
-                Columns.key(change.key()),
+                key,
                 deleted,
                 text,
-                deleted || text != null ? null : value.toArray(),
-                (long) change.key().size() + value.size(),
-                deleted ? null : change.createRevision(),
-                deleted ? null : change.version(),
-                change.lease() == 0 ? null : change.lease());
+                binary,
+                size,
+                created,
+                version,
+                lease);
+        if (current) {
+            insert(Table.KEYS, key, revision, text, binary, size, created, version, lease);
+        }
     }
 
     @Override
@@ -193,17 +233,13 @@ public final class SqlExport implements ContentSink, AutoCloseable {
      * Adds the remaining tables, and gives the file its name.
      *
      * @param view the state that was streamed
-     * @param progress receives the name of the current step, repeatedly
      * @return notes about what the tables lack
      */
-    public List<String> publish(OrderedStore.View view, Consumer<String> progress)
-            throws IOException {
+    public List<String> publish(OrderedStore.View view) throws IOException {
         List<String> notes = new ArrayList<>();
         try {
             addMembers(view, notes);
             addLeases(view);
-            progress.accept("indexing the keys");
-            tables.deriveKeys(() -> progress.accept("indexing the keys"));
             addStores();
             long compacted = StoredHistory.compactRevision(view);
             insert(
@@ -212,7 +248,6 @@ public final class SqlExport implements ContentSink, AutoCloseable {
                     unsigned(commitIndex),
                     revision,
                     compacted == StoredHistory.NEVER_COMPACTED ? null : compacted);
-            progress.accept("compacting the database");
             file.publish("SELECT 1 FROM " + Table.EXPORT_INFO);
         } catch (SQLException e) {
             throw failure(e);

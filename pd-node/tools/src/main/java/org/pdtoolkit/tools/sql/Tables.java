@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -22,16 +21,6 @@ final class Tables {
     private static final String PAIR =
             "value_text VARCHAR, value_bytes VARBINARY, size_bytes BIGINT, create_revision BIGINT,"
                     + " version BIGINT, lease_id BIGINT";
-
-    /** Copies the live keys among a range of revisions. */
-    private static final String COPY_LIVE =
-            """
-            INSERT INTO keys SELECT key_text, revision, value_text, value_bytes, size_bytes,
-              create_revision, version, lease_id
-            FROM revisions r WHERE id > ? AND id <= ? AND NOT deleted AND NOT EXISTS
-              (SELECT 1 FROM changes later USE INDEX (changes_by_key)
-               WHERE later.key_text = r.key_text AND later.id > r.id)
-            """;
 
     /** A table and its columns. Unsigned 64-bit numbers are NUMERIC(20). */
     enum Table {
@@ -71,10 +60,6 @@ final class Tables {
     private final Connection connection;
     private final Map<Table, PreparedStatement> inserts = new EnumMap<>(Table.class);
 
-    /** The last id of each transaction that added revisions. */
-    private final List<Long> revisionPages = new ArrayList<>();
-
-    private long revisions;
     private int pendingRows;
     private long pendingBytes;
 
@@ -99,11 +84,6 @@ final class Tables {
         }
     }
 
-    /** Returns the id for the next row of {@link Table#REVISIONS}. */
-    long nextRevisionId() {
-        return ++revisions;
-    }
-
     void insert(Table table, Object... values) throws SQLException {
         PreparedStatement insert = inserts.get(table);
         for (int i = 0; i < values.length; i++) {
@@ -119,40 +99,6 @@ final class Tables {
             connection.commit();
             pendingRows = 0;
             pendingBytes = 0;
-            if (table == Table.REVISIONS) {
-                revisionPages.add(revisions);
-            }
-        }
-    }
-
-    /**
-     * Fills {@link Table#KEYS} with the last revision of each key, unless that is a deletion. H2
-     * holds thousands of whole rows in the heap while it builds an index, so the index is on a
-     * temporary table without values.
-     */
-    void deriveKeys(Runnable afterPage) throws SQLException {
-        revisionPages.add(revisions);
-        execute("CREATE TABLE changes (id BIGINT PRIMARY KEY, key_text VARCHAR)");
-        forEachPage(
-                "INSERT INTO changes SELECT id, key_text FROM revisions WHERE id > ? AND id <= ?",
-                afterPage);
-        execute("CREATE INDEX changes_by_key ON changes (key_text, id)");
-        forEachPage(COPY_LIVE, afterPage);
-        execute("DROP TABLE changes");
-    }
-
-    /** Runs a statement on each range of revision ids, because H2 holds its rows in the heap. */
-    private void forEachPage(String sql, Runnable afterPage) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            long after = 0;
-            for (long last : revisionPages) {
-                statement.setLong(1, after);
-                statement.setLong(2, last);
-                statement.executeUpdate();
-                connection.commit();
-                afterPage.run();
-                after = last;
-            }
         }
     }
 }

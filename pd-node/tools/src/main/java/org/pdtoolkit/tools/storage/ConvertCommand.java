@@ -56,7 +56,7 @@ final class ConvertCommand extends ProgressCommand {
     private Path output;
 
     @Override
-    public Integer call() throws IOException {
+    protected int call(Progress progress) throws IOException {
         String backend = SourceDirectory.backendOf(directory);
         if (from != null && !from.equals(backend)) {
             throw usageError(directory + ": its backend is '" + backend + "', not '" + from + "'");
@@ -65,7 +65,6 @@ final class ConvertCommand extends ProgressCommand {
         if (Files.exists(existing) && existing.toRealPath().startsWith(directory.toRealPath())) {
             throw usageError("the new data directory must not be inside " + directory);
         }
-        Progress progress = progress();
         try (SourceDirectory source = damage.open(directory);
                 NewDirectory target = NewDirectory.begin(output, made.choice())) {
             String digest =

@@ -69,8 +69,7 @@ final class ExportCommand extends ProgressCommand {
     @Mixin private DamageOption damage;
 
     @Override
-    public Integer call() throws IOException {
-        Progress progress = progress();
+    protected int call(Progress progress) throws IOException {
         if (format == Format.h2) {
             exportDatabase(progress);
             return ExitCode.OK.number();
@@ -110,12 +109,12 @@ final class ExportCommand extends ProgressCommand {
         try (SourceDirectory source = damage.open(directory);
                 SqlExport database = new SqlExport(file)) {
             requireOutside(file.toAbsolutePath().getParent().toRealPath().resolve("file"));
-            database.open();
-            reportRegionDamage(
-                    ContentSource.read(source.storage(), ContentSink.all(database, progress)));
             try (OrderedStore.View view = source.storage().ordered().view()) {
-                database.publish(view, progress::step)
-                        .forEach(note -> streams().err().println("note: " + note));
+                database.open(view);
+                reportRegionDamage(
+                        ContentSource.read(source.storage(), ContentSink.all(database, progress)));
+                progress.step("compacting the database");
+                database.publish(view).forEach(note -> streams().err().println("note: " + note));
             }
         }
         streams().out().println(directory + ": exported to " + file + ": " + progress.counts());

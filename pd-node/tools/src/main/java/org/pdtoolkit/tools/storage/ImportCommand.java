@@ -43,9 +43,9 @@ final class ImportCommand extends ProgressCommand {
     @Mixin private NewStorageOptions made;
 
     @Override
-    public Integer call() throws IOException {
+    protected int call(Progress progress) throws IOException {
         if (file.equals(STANDARD_INPUT)) {
-            return build("standard input", streams().in());
+            return build("standard input", streams().in(), progress);
         }
         Path path = Path.of(file);
         FileAccess.requireReadable(path);
@@ -54,12 +54,11 @@ final class ImportCommand extends ProgressCommand {
         }
         // Unlike Files.newInputStream, FileInputStream can also read from a pipe.
         try (InputStream in = new FileInputStream(path.toFile())) {
-            return build(file, in);
+            return build(file, in, progress);
         }
     }
 
-    private int build(String name, InputStream in) throws IOException {
-        Progress progress = progress();
+    private int build(String name, InputStream in, Progress progress) throws IOException {
         InputStream buffered = new BufferedInputStream(in, BUFFER_BYTES);
         try (NewDirectory target = NewDirectory.begin(directory, made.choice())) {
             String digest =

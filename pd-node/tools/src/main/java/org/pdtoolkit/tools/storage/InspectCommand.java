@@ -18,14 +18,14 @@ import picocli.CommandLine.Parameters;
                         + " sizes, regions and snapshot of a data directory. Fails"
                         + " afterwards if it is damaged.",
         footer = "Example: pd-node storage inspect /var/lib/pd-node/pd1 --format json")
-final class InspectCommand extends OfflineCommand {
+final class InspectCommand extends ProgressCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
     @Mixin private FormatOption format;
 
     @Override
-    public Integer call() throws IOException {
+    protected int call(Progress progress) throws IOException {
         try (SourceDirectory source = SourceDirectory.openUnchecked(directory)) {
             StorageCheck check = source.check();
             try {

@@ -45,6 +45,8 @@ final class MemberRepair {
     String run(List<String> endpoints, boolean force, Progress progress)
             throws IOException, InterruptedException {
         RepairDirectory.Condition found = data.examine(force, progress);
+        // The other steps print their own progress.
+        progress.close();
         found.problem().ifPresent(problem -> steps.println("found: " + problem));
         RepairState state;
         Optional<Path> aside;

@@ -5,6 +5,8 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.storage.AppliedState;
@@ -14,18 +16,19 @@ import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.units.ByteSize;
 
 /**
- * A {@link ContentSink} that counts the data streamed to it and prints progress once per second.
- * Not thread-safe.
+ * A {@link ContentSink} that counts the data streamed to it. Until it is closed, its own thread
+ * prints the counts or the current step once per second, so that no phase of a command is silent.
+ *
+ * <p>Thread-safe.
  */
-public final class Progress implements ContentSink {
+public final class Progress implements ContentSink, AutoCloseable {
     private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
-    private static final long INTERVAL_NANOS = 1_000_000_000;
 
-    private final PrintStream err;
-    private final String verb;
-    private final boolean shown;
-    private final long started = System.nanoTime();
-    private long nextNanos = started + INTERVAL_NANOS;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** The current step, or null while data is streamed. */
+    private String step = "reading";
+
     private long entries;
     private long pairs;
     private long snapshots;
@@ -38,9 +41,23 @@ public final class Progress implements ContentSink {
      * @param wanted whether to print progress even if standard error is not a terminal
      */
     Progress(PrintStream err, String verb, boolean wanted) {
-        this.err = err;
-        this.verb = verb;
-        this.shown = wanted || isTerminal();
+        if (wanted || isTerminal()) {
+            Thread.ofPlatform().name("progress").daemon().start(() -> show(err, verb));
+        }
+    }
+
+    private void show(PrintStream err, String verb) {
+        try {
+            for (long seconds = 1; !closed.await(1, TimeUnit.SECONDS); seconds++) {
+                err.println(verb + ": " + state() + ", " + seconds + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized String state() {
+        return step == null ? counts() : step;
     }
 
     /**
@@ -57,7 +74,7 @@ public final class Progress implements ContentSink {
     }
 
     /** Returns a summary of how much data has been processed so far. */
-    public String counts() {
+    public synchronized String counts() {
         return String.format(
                 Locale.ROOT,
                 "%,d log %s, %,d %s, %s, %s%s",
@@ -70,37 +87,26 @@ public final class Progress implements ContentSink {
                 ByteSize.formatRounded(bytes));
     }
 
-    private void advance(long size) {
-        bytes += size;
-        show(null);
-    }
-
-    /** Reports a step that follows the stream, at most once per second. */
-    void step(String name) {
-        show(name);
-    }
-
-    private void show(String step) {
-        if (!shown) {
-            return;
-        }
-        long now = System.nanoTime();
-        if (now - nextNanos >= 0) {
-            nextNanos = now + INTERVAL_NANOS;
-            String state = step == null ? counts() : step;
-            err.println(verb + ": " + state + ", " + (now - started) / INTERVAL_NANOS + " s");
-        }
+    /** Names the step that follows the stream. */
+    synchronized void step(String name) {
+        step = name;
     }
 
     @Override
-    public void log(LogHead head) {
-        // Nothing to count here: log entries are counted in entry().
+    public synchronized void log(LogHead head) {
+        // A command may read its input more than once.
+        step = null;
+        entries = 0;
+        pairs = 0;
+        snapshots = 0;
+        regions = 0;
+        bytes = 0;
     }
 
     @Override
-    public void entry(LogRecord entry) {
+    public synchronized void entry(LogRecord entry) {
         entries++;
-        advance(entry.data().size());
+        bytes += entry.data().size();
     }
 
     @Override
@@ -109,29 +115,35 @@ public final class Progress implements ContentSink {
     }
 
     @Override
-    public void pair(Space space, Pair pair) {
+    public synchronized void pair(Space space, Pair pair) {
         pairs++;
-        advance((long) pair.key().size() + pair.value().size());
+        bytes += (long) pair.key().size() + pair.value().size();
     }
 
     @Override
-    public void snapshot(long index, long term) {
+    public synchronized void snapshot(long index, long term) {
         snapshots++;
     }
 
     @Override
-    public void snapshotBytes(byte[] piece, int length) {
-        advance(length);
+    public synchronized void snapshotBytes(byte[] piece, int length) {
+        bytes += length;
     }
 
     @Override
-    public void region(long id, Bytes value) {
+    public synchronized void region(long id, Bytes value) {
         regions++;
-        advance(value.size());
+        bytes += value.size();
     }
 
     @Override
-    public void end() {
-        // Nothing to do: the command prints the final result.
+    public synchronized void end() {
+        step = "finishing";
+    }
+
+    /** Stops the output. The counts remain available. */
+    @Override
+    public void close() {
+        closed.countDown();
     }
 }

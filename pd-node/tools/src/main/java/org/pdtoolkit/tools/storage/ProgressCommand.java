@@ -1,5 +1,6 @@
 package org.pdtoolkit.tools.storage;
 
+import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -8,11 +9,17 @@ public abstract class ProgressCommand extends OfflineCommand {
     @Option(
             names = "--progress",
             description = "Print progress every second, even if standard error is not a terminal.")
-    private boolean progress;
+    private boolean alwaysShown;
 
-    public Progress progress() {
-        return new Progress(streams().err(), name(), progress);
+    @Override
+    public final Integer call() throws Exception {
+        try (Progress progress = new Progress(streams().err(), name(), alwaysShown)) {
+            return call(progress);
+        }
     }
+
+    /** Runs the subcommand, and returns its exit code. */
+    protected abstract int call(Progress progress) throws IOException, InterruptedException;
 
     /** Prints a note about damaged region records that were skipped, if any. */
     void reportRegionDamage(Optional<String> damage) {

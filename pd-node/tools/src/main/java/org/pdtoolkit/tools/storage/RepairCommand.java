@@ -91,7 +91,7 @@ final class RepairCommand extends ProgressCommand {
     private boolean force;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected int call(Progress progress) throws IOException, InterruptedException {
         for (String url : endpoints) {
             if (!url.matches("https?://.*") || !MemberUrl.isValid(url)) {
                 throw usageError(
@@ -105,7 +105,7 @@ final class RepairCommand extends ProgressCommand {
         RepairDirectory data = new RepairDirectory(directory, config);
         try (RepairClient client = new RepairClient(config, login, streams().err())) {
             MemberRepair repair = new MemberRepair(data, client, config, streams().err());
-            streams().out().println(repair.run(endpoints, force, progress()));
+            streams().out().println(repair.run(endpoints, force, progress));
         }
         return ExitCode.OK.number();
     }

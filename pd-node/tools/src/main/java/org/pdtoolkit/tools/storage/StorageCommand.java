@@ -2,6 +2,7 @@ package org.pdtoolkit.tools.storage;
 
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -11,20 +12,20 @@ import picocli.CommandLine.Command;
         description =
                 "Inspects, verifies, exports, imports, converts and repairs the data directory of"
                         + " a stopped node. Lists and tests storage backends.",
-        subcommands = {
-            InspectCommand.class,
-            VerifyCommand.class,
-            ExportCommand.class,
-            ImportCommand.class,
-            ConvertCommand.class,
-            RepairCommand.class,
-            BackendsCommand.class,
-            TestCommand.class
-        },
         footer = "Example: pd-node storage inspect /var/lib/pd-node/pd1")
 public final class StorageCommand extends ToolCommand {
     private StorageCommand(Streams streams) {
-        super(streams);
+        super(
+                streams,
+                List.of(
+                        InspectCommand.class,
+                        VerifyCommand.class,
+                        ExportCommand.class,
+                        ImportCommand.class,
+                        ConvertCommand.class,
+                        RepairCommand.class,
+                        BackendsCommand.class,
+                        TestCommand.class));
     }
 
     /**
@@ -34,7 +35,7 @@ public final class StorageCommand extends ToolCommand {
      * @return the exit code
      */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
-        return of(new Streams(in, out, err)).execute(args);
+        return new StorageCommand(new Streams(in, out, err)).execute(args);
     }
 
     /** Returns the picocli model, which also generates the man page. */

@@ -5,10 +5,12 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
+import java.util.List;
 import java.util.Optional;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -29,6 +31,7 @@ public abstract class ToolCommand implements Runnable {
     @CommandLine.Spec private CommandSpec spec;
 
     private final Streams streams;
+    private final List<Class<?>> subcommands;
 
     /**
      * The standard streams. Data and results go to {@code out}; progress, notes and errors go to
@@ -36,13 +39,32 @@ public abstract class ToolCommand implements Runnable {
      */
     public record Streams(InputStream in, PrintStream out, PrintStream err) {}
 
-    public ToolCommand(Streams streams) {
+    public ToolCommand(Streams streams, List<Class<?>> subcommands) {
         this.streams = streams;
+        this.subcommands = subcommands;
     }
 
-    /** Returns the picocli model, which also generates the man page. */
+    /**
+     * Runs a subcommand, and returns its exit code. Building picocli's models of all subcommands
+     * takes longer than most of them run, so only the one that the arguments name is built.
+     */
+    protected int execute(String[] args) {
+        for (Class<?> subcommand : subcommands) {
+            if (args.length > 0 && args[0].equals(subcommand.getAnnotation(Command.class).name())) {
+                return commandLine(List.of(subcommand)).execute(args);
+            }
+        }
+        return commandLine().execute(args);
+    }
+
+    /** Returns the whole picocli model, which also generates the man page. */
     public CommandLine commandLine() {
+        return commandLine(subcommands);
+    }
+
+    private CommandLine commandLine(List<Class<?>> included) {
         CommandLine line = new CommandLine(this);
+        included.forEach(line::addSubcommand);
         line.setUsageHelpWidth(WIDTH);
         line.setOut(new PrintWriter(streams.out(), true));
         line.setErr(new PrintWriter(streams.err(), true));

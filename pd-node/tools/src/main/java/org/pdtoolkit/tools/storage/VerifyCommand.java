@@ -29,10 +29,9 @@ final class VerifyCommand extends ProgressCommand {
     private Path directory;
 
     @Override
-    public Integer call() throws IOException {
+    protected int call(Progress progress) throws IOException {
 
         ContentEncoder digest = new ContentEncoder();
-        Progress progress = progress();
         try (SourceDirectory source = SourceDirectory.openUnchecked(directory)) {
             requireIntact(source.check());
             reportRegionDamage(

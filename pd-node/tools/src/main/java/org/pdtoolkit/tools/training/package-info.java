@@ -1,2 +1,2 @@
-/** A light gRPC load generator, which trains the JVM's AOT cache and drives benchmarks. */
+/** The programs that {@code scripts/class-data} runs to train the JVM's class-data archives. */
 package org.pdtoolkit.tools.training;
