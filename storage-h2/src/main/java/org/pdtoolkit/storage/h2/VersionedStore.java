@@ -41,6 +41,8 @@ final class VersionedStore {
 
     private static final int WRITE_BUFFER_BYTES = 64 << 10;
     private static final int FILL_RATE = 90;
+    private static final int SEGMENT_BYTES_MIN = 4 << 20;
+    private static final int SEGMENTS_MAX = 16;
 
     /**
      * The amount of garbage is checked after every {@code compact-bytes} / SLICES bytes written.
@@ -146,6 +148,10 @@ final class VersionedStore {
     private void start() {
         Map<String, Object> config = new HashMap<>();
         config.put("cacheSize", (int) (cacheBytes >> 20));
+        // A page is cached only if it fits in one segment, and an append reads the last leaf.
+        config.put(
+                "cacheConcurrency",
+                Integer.highestOneBit(Math.clamp(cacheBytes / SEGMENT_BYTES_MIN, 1, SEGMENTS_MAX)));
         config.put("pageSplitSize", pageSize.bytes());
         blocks = new BlockStore(file, config, fuse);
         // Supply a write buffer, so that H2 does not allocate its default one of 1 MiB.
