@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -92,6 +95,34 @@ class StartTest {
                             "java.util.logging.Logger ")) {
                 assertFalse(cli.err().contains(unwanted), unwanted);
             }
+        }
+    }
+
+    @Test
+    void theShellBuildsOnlyTheCommandsThatAreTyped() throws Exception {
+        List<URL> classPath = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            classPath.add(Path.of(entry).toUri().toURL());
+        }
+        StringBuilder loaded = new StringBuilder();
+        try (URLClassLoader loader =
+                new URLClassLoader(
+                        classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+                    @Override
+                    protected Class<?> findClass(String name) throws ClassNotFoundException {
+                        loaded.append(name).append('\n');
+                        return super.findClass(name);
+                    }
+                }) {
+            Function<Object, List<String>> noNames = source -> List.of();
+            loader.loadClass("org.pdtoolkit.ctl.command.Completion")
+                    .getMethod("of", List.class, String.class, Function.class)
+                    .invoke(null, List.of(), "regi", noNames);
+        }
+
+        assertTrue(loaded.indexOf(".RegionCommand") >= 0, loaded.toString());
+        for (String unwanted : List.of("picocli.", ".DoctorCommand")) {
+            assertEquals(-1, loaded.indexOf(unwanted), unwanted);
         }
     }
 

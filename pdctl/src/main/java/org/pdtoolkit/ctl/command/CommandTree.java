@@ -24,7 +24,7 @@ public final class CommandTree {
 
     private CommandTree() {}
 
-    /** Builds the whole tree, for help, completion and the man pages. */
+    /** Builds the whole tree, for help, the completion scripts and the man pages. */
     public static CommandSpec all() {
         CommandSpec root = PicocliModel.of(ROOT);
         for (String noun : TOP_LEVEL_NAMES) {
@@ -79,6 +79,18 @@ public final class CommandTree {
             }
         }
         return -1;
+    }
+
+    /** Returns a subcommand, or {@code null}. Builds it if the parent is the root. */
+    static CommandNode child(CommandNode parent, String name) {
+        return parent == ROOT ? topLevel(name) : parent.children().get(name);
+    }
+
+    /** Returns a command's own or inherited flag, or {@code null}. */
+    static CommandNode.Flag flag(CommandNode command, String name) {
+        CommandNode.Flag own = command.flag(name);
+        CommandNode.Flag global = ROOT.flag(name);
+        return own == null && global != null && global.inherited() ? global : own;
     }
 
     private static CommandNode root() {

@@ -1,20 +1,24 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.client.CtlException;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Computes the completion candidates for a partly typed command line. */
+/**
+ * Computes the completion candidates for a partly typed command line. The shell calls this for each
+ * key, so it builds only the top-level commands that the line may name.
+ */
 public final class Completion {
-    private static final CommandSpec TREE = CommandTree.all();
 
     /**
      * A completion candidate.
@@ -26,12 +30,12 @@ public final class Completion {
     private Completion() {}
 
     /**
-     * Returns the candidates for the word under the cursor. The candidates are not filtered by
-     * prefix.
+     * Returns the candidates for the word under the cursor. The caller selects those that match the
+     * word.
      *
      * @param before the complete words to the left of the cursor
-     * @param begun the part of the word typed so far, used only to decide whether to suggest flags,
-     *     and to continue a list of columns
+     * @param begun the part of the word typed so far, used to select top-level commands, to decide
+     *     whether to suggest flags, and to continue a list of columns
      * @param names looks up dynamic candidates; called only when they are needed
      */
     public static List<Suggestion> of(
@@ -49,15 +53,33 @@ public final class Completion {
             List<String> typed,
             String begun,
             Function<CompletionSource, List<String>> names) {
+        String part = begun.toLowerCase(Locale.ROOT);
+        return of(aliases, typed, begun, names, name -> name.contains(part));
+    }
+
+    /** Returns whether a word continues the name of a command, or is an alias or a help topic. */
+    public static boolean isCommand(Map<String, String> aliases, List<String> before, String word) {
+        return of(aliases, before, "", live -> List.of(), word::equals).stream()
+                .anyMatch(known -> known.summary() != null && known.text().equals(word));
+    }
+
+    private static List<Suggestion> of(
+            Map<String, String> aliases,
+            List<String> typed,
+            String begun,
+            Function<CompletionSource, List<String>> names,
+            Predicate<String> topLevel) {
         List<String> before = expanded(aliases, typed);
-        CommandSpec spec = TREE;
-        OptionSpec open = null;
+        CommandNode node = CommandTree.ROOT;
+        String path = "";
+        CommandNode.Flag open = null;
         List<String> arguments = new ArrayList<>();
         for (int i = 0; i <= before.size(); i++) {
-            if (open == null && holdsCommand(spec, arguments.size())) {
-                boolean help = HelpPage.path(spec).equals("help");
+            if (open == null && holdsCommand(path, arguments.size())) {
+                boolean help = path.equals("help");
                 List<String> rest = before.subList(i, before.size());
-                List<Suggestion> inner = of(help ? Map.of() : aliases, rest, begun, names);
+                List<Suggestion> inner =
+                        of(help ? Map.of() : aliases, rest, begun, names, topLevel);
                 if (i == before.size() && help) {
                     HelpTopics.names()
                             .forEach(topic -> inner.add(new Suggestion(topic, "Help topic")));
@@ -65,34 +87,36 @@ public final class Completion {
                 return inner;
             }
             String word = i == before.size() ? "" : before.get(i);
+            CommandNode child = arguments.isEmpty() ? CommandTree.child(node, word) : null;
             if (open != null && i < before.size()) {
                 open = null;
             } else if (word.startsWith("-")) {
-                OptionSpec option = spec.findOption(word);
-                open = option != null && option.arity().max() > 0 ? option : null;
-            } else if (arguments.isEmpty() && spec.subcommands().containsKey(word)) {
-                spec = spec.subcommands().get(word).getCommandSpec();
+                CommandNode.Flag flag = CommandTree.flag(node, word);
+                open = flag != null && flag.label() != null ? flag : null;
+            } else if (child != null) {
+                node = child;
+                path = (path + " " + word).strip();
             } else if (i < before.size()) {
                 arguments.add(word);
             }
         }
         List<Suggestion> words = new ArrayList<>();
         if (open != null) {
-            addValues(words, CompletionValues.values(spec, open), names);
-            if (FullParser.name(open).equals(GlobalOptions.COLUMNS)) {
+            addValues(words, CompletionValues.values(path, open.name(), open.values()), names);
+            if (open.name().equals(GlobalOptions.COLUMNS)) {
                 String earlier = begun.substring(0, begun.lastIndexOf(',') + 1);
                 words.replaceAll(word -> new Suggestion(earlier + word.text(), null));
             }
         } else if (begun.startsWith("-")) {
-            for (OptionSpec option : spec.options()) {
-                words.add(new Suggestion(FullParser.name(option), option.description()[0]));
-            }
+            addFlags(words, node);
         } else {
+            if (arguments.isEmpty()) {
+                addCommands(words, node, topLevel);
+            }
             // Until something is typed, dozens of ids would hide the subcommands.
-            boolean subcommandsOnly =
-                    begun.isEmpty() && arguments.isEmpty() && !HelpPage.children(spec).isEmpty();
-            addWords(words, spec, arguments, subcommandsOnly ? live -> List.of() : names);
-            if (spec == TREE && arguments.isEmpty()) {
+            boolean subcommandsOnly = begun.isEmpty() && !words.isEmpty();
+            addArguments(words, node, path, arguments, subcommandsOnly ? live -> List.of() : names);
+            if (path.isEmpty() && arguments.isEmpty()) {
                 aliases.forEach(
                         (own, line) -> words.add(new Suggestion(own, "Alias for: " + line)));
             }
@@ -117,26 +141,25 @@ public final class Completion {
      * a command.
      */
     public static String hint(Map<String, String> aliases, List<String> words) {
-        CommandSpec spec = TREE;
+        CommandNode node = CommandTree.ROOT;
         int arguments = 0;
         for (String word : expanded(aliases, words)) {
             if (word.startsWith("-")) {
                 // Show no hint after a flag, because the next word may be its value.
                 return "";
             }
-            if (arguments == 0 && spec.subcommands().containsKey(word)) {
-                spec = spec.subcommands().get(word).getCommandSpec();
-            } else {
+            CommandNode child = arguments == 0 ? CommandTree.child(node, word) : null;
+            if (child == null) {
                 arguments++;
+            } else {
+                node = child;
             }
         }
-        StringBuilder hint = new StringBuilder();
-        for (PositionalParamSpec positional : spec.positionalParameters()) {
-            if (positional.index().min() >= arguments) {
-                String label = positional.paramLabel();
-                boolean open = positional.required() || label.startsWith("[");
-                hint.append(hint.length() == 0 ? "" : " ").append(open ? label : "[" + label + "]");
-            }
+        StringJoiner hint = new StringJoiner(" ");
+        for (int i = arguments; i < node.arguments().size(); i++) {
+            String label = node.arguments().get(i).label();
+            boolean bare = node.arguments().get(i).minCount() > 0 || label.startsWith("[");
+            hint.add(bare ? label : "[" + label + "]");
         }
         return hint.toString();
     }
@@ -145,35 +168,53 @@ public final class Completion {
      * Returns whether the next word is itself a pdctl command, as it is after {@code help} or
      * {@code watch INTERVAL}.
      */
-    private static boolean holdsCommand(CommandSpec spec, int arguments) {
-        String path = HelpPage.path(spec);
+    private static boolean holdsCommand(String path, int arguments) {
         return path.equals("help") || path.equals("watch") && arguments == 1;
     }
 
-    private static void addWords(
-            List<Suggestion> words,
-            CommandSpec spec,
-            List<String> typed,
-            Function<CompletionSource, List<String>> names) {
-        int arguments = typed.size();
-        if (arguments == 0) {
-            for (CommandSpec child : HelpPage.children(spec)) {
-                words.add(new Suggestion(child.name(), child.usageMessage().description()[0]));
+    private static void addFlags(List<Suggestion> words, CommandNode node) {
+        List<CommandNode.Flag> flags = new ArrayList<>(node.flags());
+        if (node != CommandTree.ROOT) {
+            CommandTree.ROOT.flags().stream()
+                    .filter(CommandNode.Flag::inherited)
+                    .forEach(flags::add);
+        }
+        flags.forEach(flag -> words.add(new Suggestion(flag.name(), flag.summary())));
+    }
+
+    private static void addCommands(
+            List<Suggestion> words, CommandNode node, Predicate<String> topLevel) {
+        Collection<String> names =
+                node == CommandTree.ROOT ? CommandTree.TOP_LEVEL_NAMES : node.children().keySet();
+        for (String name : names) {
+            if (node != CommandTree.ROOT || topLevel.test(name)) {
+                CommandNode child = CommandTree.child(node, name);
+                if (!child.isHidden()) {
+                    words.add(new Suggestion(name, child.description().getFirst()));
+                }
             }
         }
-        for (PositionalParamSpec positional : spec.positionalParameters()) {
-            // An argument label such as "show | set KEY VALUE" lists keywords that are valid only
-            // as the first word of the argument, so suggest them only there.
-            boolean begins = positional.paramLabel().contains(" | ");
-            boolean here = !begins || positional.index().min() == arguments;
-            if (!positional.index().contains(arguments)) {
-                continue;
-            }
-            if (positional.completionCandidates() instanceof DependentValues dependent) {
-                addValues(words, dependent.after().apply(typed), names);
-            } else if (here) {
-                addValues(words, CompletionValues.values(spec, positional), names);
-            }
+    }
+
+    private static void addArguments(
+            List<Suggestion> words,
+            CommandNode node,
+            String path,
+            List<String> typed,
+            Function<CompletionSource, List<String>> names) {
+        int index = Math.min(typed.size(), node.arguments().size() - 1);
+        if (index < 0 || typed.size() - index >= node.arguments().get(index).maxCount()) {
+            return;
+        }
+        CommandNode.Argument argument = node.arguments().get(index);
+        if (argument.values() instanceof DependentValues dependent) {
+            addValues(words, dependent.after().apply(typed), names);
+        } else if (index == typed.size() || !argument.label().contains(" | ")) {
+            // A label such as "show | set KEY VALUE" lists keywords for the first word only.
+            addValues(
+                    words,
+                    CompletionValues.values(path, argument.label(), argument.values()),
+                    names);
         }
     }
 

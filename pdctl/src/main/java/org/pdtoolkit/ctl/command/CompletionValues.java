@@ -27,11 +27,20 @@ final class CompletionValues {
      * is a placeholder for values that a {@link CompletionSource} looks up at run time.
      */
     static List<String> values(CommandSpec spec, ArgSpec arg) {
-        if (arg instanceof OptionSpec option
-                && FullParser.name(option).equals(GlobalOptions.COLUMNS)) {
-            return ListColumns.candidates(HelpPage.path(spec));
+        String name = arg instanceof OptionSpec option ? FullParser.name(option) : arg.paramLabel();
+        return values(HelpPage.path(spec), name, arg.completionCandidates());
+    }
+
+    /**
+     * Like {@link #values(CommandSpec, ArgSpec)}, without picocli's model.
+     *
+     * @param name the name of a flag, or the label of an argument
+     * @param known the candidates in the command's definition, or {@code null}
+     */
+    static List<String> values(String command, String name, Iterable<String> known) {
+        if (name.equals(GlobalOptions.COLUMNS)) {
+            return ListColumns.candidates(command);
         }
-        Iterable<String> known = arg.completionCandidates();
         if (known instanceof CompletionSource live) {
             return List.of("@" + live.word());
         }
@@ -39,7 +48,7 @@ final class CompletionValues {
         if (known != null) {
             known.forEach(values::add);
         }
-        return values.isEmpty() ? fromTable(spec, arg) : values;
+        return values.isEmpty() ? fromTable(command, name) : values;
     }
 
     /** Returns the flags whose values depend on the command: its own, and {@code --columns}. */
@@ -54,9 +63,8 @@ final class CompletionValues {
      * entry for this command first, then those for its parent commands, and finally the entry that
      * applies to all commands.
      */
-    private static List<String> fromTable(CommandSpec spec, ArgSpec arg) {
-        String name = arg instanceof OptionSpec option ? FullParser.name(option) : arg.paramLabel();
-        for (String path = HelpPage.path(spec); ; path = path.substring(0, path.lastIndexOf(' '))) {
+    private static List<String> fromTable(String command, String name) {
+        for (String path = command; ; path = path.substring(0, path.lastIndexOf(' '))) {
             List<String> values = TABLE.get((path + " " + name).strip());
             if (values != null) {
                 return values;

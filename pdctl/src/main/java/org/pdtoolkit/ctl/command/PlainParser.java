@@ -31,7 +31,8 @@ final class PlainParser {
             String word = words[i];
             if (word.startsWith("-")) {
                 int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-                CommandNode.Flag flag = flag(equals < 0 ? word : word.substring(0, equals));
+                CommandNode.Flag flag =
+                        CommandTree.flag(node, equals < 0 ? word : word.substring(0, equals));
                 if (flag == null || flag.name().equals(GlobalOptions.HELP)) {
                     return null;
                 }
@@ -57,23 +58,13 @@ final class PlainParser {
     }
 
     private boolean take(String word) {
-        CommandNode child = child(word);
+        CommandNode child = CommandTree.child(node, word);
         if (child != null) {
             node = child;
             path.add(word);
             return arguments.isEmpty() && !child.endsFlagsAtFirstWord();
         }
         return !word.isEmpty() && arguments.add(word);
-    }
-
-    private CommandNode child(String word) {
-        return node == CommandTree.ROOT ? CommandTree.topLevel(word) : node.children().get(word);
-    }
-
-    private CommandNode.Flag flag(String word) {
-        CommandNode.Flag own = node.flag(word);
-        CommandNode.Flag global = CommandTree.ROOT.flag(word);
-        return own == null && global != null && global.inherited() ? global : own;
     }
 
     private boolean fits() {

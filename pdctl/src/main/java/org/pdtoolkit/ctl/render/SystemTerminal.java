@@ -30,6 +30,9 @@ public final class SystemTerminal {
         // input line.
         Terminal terminal =
                 TerminalBuilder.builder()
+                        // The FFM provider generates hundreds of classes at each start. It remains
+                        // for a machine that cannot load the native library.
+                        .providers("jni,ffm,exec")
                         .system(true)
                         .dumb(true)
                         .nativeSignals(signals)

@@ -59,7 +59,7 @@ final class ShellHighlighter extends DefaultHighlighter {
                 continue;
             }
             boolean flag = word.startsWith("-");
-            inCommand = inCommand && !flag && isCommand(before, word);
+            inCommand = inCommand && !flag && Completion.isCommand(aliases, before, word);
             boolean wrong = before.isEmpty() && !flag && !inCommand && until < line.length();
             text.append(
                     word,
@@ -71,14 +71,5 @@ final class ShellHighlighter extends DefaultHighlighter {
             reader.setTailTip(Completion.hint(aliases, before));
         }
         return text.toAttributedString();
-    }
-
-    private boolean isCommand(List<String> before, String word) {
-        for (Completion.Suggestion known : Completion.of(aliases, before, "", live -> List.of())) {
-            if (known.summary() != null && known.text().equals(word)) {
-                return true;
-            }
-        }
-        return false;
     }
 }
