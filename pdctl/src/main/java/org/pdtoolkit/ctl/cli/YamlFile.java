@@ -50,7 +50,8 @@ public final class YamlFile extends YamlReader {
         String name = piped ? "standard input" : file;
         String text = piped ? standardInput(call.session()) : content(call, file);
         // Text copied from a web page or a chat has no-break spaces and Markdown's fences.
-        String yaml = PASTED_SPACE.matcher(FENCE.matcher(text).replaceAll("")).replaceAll(" ");
+        String yaml = text.contains("```") ? FENCE.matcher(text).replaceAll("") : text;
+        yaml = yaml.indexOf(0xA0) >= 0 ? PASTED_SPACE.matcher(yaml).replaceAll(" ") : yaml;
         try {
             return new JsonFile(name, text, new YamlFile().read(yaml));
         } catch (Refusal e) {

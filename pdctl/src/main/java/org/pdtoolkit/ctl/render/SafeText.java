@@ -25,15 +25,14 @@ public final class SafeText {
 
     /** Returns whether the text has no control characters, newlines or tabs. */
     public static boolean isPrintable(String text) {
-        return text.chars().noneMatch(c -> isControl((char) c));
+        return oneLine(text).length() == text.length();
     }
 
     private static String escaped(String text, boolean keepLayout) {
         StringBuilder safe = null;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            boolean layout = c == '\n' || c == '\t';
-            if (!isControl(c) || layout && keepLayout) {
+            if (c >= ' ' && c <= '~' || !isControl(c) || keepLayout && (c == '\n' || c == '\t')) {
                 if (safe != null) {
                     safe.append(c);
                 }

@@ -277,8 +277,7 @@ final class RuleFile {
                 switch (type) {
                     case STRING -> content instanceof String;
                     case INTEGER ->
-                            content instanceof JsonNumber number
-                                    && number.text().matches("-?\\d{1,18}");
+                            content instanceof JsonNumber number && ValueType.isWhole(number);
                     case BOOLEAN -> content instanceof Boolean;
                     case STRINGS, CONSTRAINTS, RULES -> content instanceof List<?>;
                 };

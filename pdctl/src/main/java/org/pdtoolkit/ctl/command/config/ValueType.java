@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.Json;
@@ -28,6 +29,8 @@ enum ValueType {
     LIST("a list, such as [a, b]"),
     TEXT("a string");
 
+    private static final Pattern DECIMAL = Pattern.compile("[+-]?[\\d_.]{1,40}(e[+-]?\\d{1,2})?");
+    private static final Pattern WHOLE = Pattern.compile("-?\\d{1,18}");
     private static final Set<String> YES = Set.of("true", "yes", "on");
     private static final Set<String> NO = Set.of("false", "no", "off");
     private static final long MEBIBYTE = 1 << 20;
@@ -81,9 +84,9 @@ enum ValueType {
         try {
             return switch (this) {
                 case SWITCH -> YES.contains(word) || NO.contains(word) ? YES.contains(word) : null;
-                case COUNT -> whole(word, "");
-                case INTEGER -> whole(word, "-?");
-                case MIB -> word.matches(".*[a-z]") ? mebibytes(word) : whole(word, "");
+                case COUNT -> whole(word, false);
+                case INTEGER -> whole(word, true);
+                case MIB -> word.matches(".*[a-z]") ? mebibytes(word) : whole(word, false);
                 case NUMBER -> number(word);
                 case DURATION -> duration(word);
                 case LIST -> list(given);
@@ -95,7 +98,7 @@ enum ValueType {
     }
 
     private static JsonNumber number(String word) {
-        if (!word.matches("[+-]?[\\d_.]{1,40}(e[+-]?\\d{1,2})?")) {
+        if (!DECIMAL.matcher(word).matches()) {
             return null;
         }
         BigDecimal number = new BigDecimal(word.replace("_", "")).stripTrailingZeros();
@@ -104,9 +107,16 @@ enum ValueType {
         return new JsonNumber(stored.stripTrailingZeros().toPlainString());
     }
 
-    private static JsonNumber whole(String word, String sign) {
+    private static JsonNumber whole(String word, boolean signed) {
         JsonNumber number = number(word);
-        return number != null && number.text().matches(sign + "\\d{1,18}") ? number : null;
+        return number != null && isWhole(number) && (signed || !number.text().startsWith("-"))
+                ? number
+                : null;
+    }
+
+    /** Returns whether a number is an integer of at most 18 digits. */
+    static boolean isWhole(JsonNumber number) {
+        return WHOLE.matcher(number.text()).matches();
     }
 
     private static JsonNumber mebibytes(String word) {

@@ -36,11 +36,31 @@ record StoredValue(String type, Object value, String expected) {
                     "prepare_ms",
                     "cause");
 
-    private record Row(Pattern key, String type) {
-        static Row parse(String line) {
+    /**
+     * A line of the table. Most keys differ in the prefix, so the pattern is compiled on demand.
+     */
+    private static final class Row {
+        private final String template;
+        private final String prefix;
+        private final String type;
+        private volatile Pattern pattern;
+
+        Row(String line) {
             String[] words = line.split(" ", 2);
-            String regex = words[0].replace("~", "/pd/<n>").replace("<n>", "\\d+");
-            return new Row(Pattern.compile(regex.replace("*", ".+"), Pattern.DOTALL), words[1]);
+            template = words[0].replace("~", "/pd/<n>");
+            prefix = template.replace('*', '<').split("<", 2)[0];
+            type = words[1];
+        }
+
+        boolean matches(String key) {
+            if (!key.startsWith(prefix)) {
+                return false;
+            }
+            if (pattern == null) {
+                String regex = template.replace("<n>", "\\d+").replace("*", ".+");
+                pattern = Pattern.compile(regex, Pattern.DOTALL);
+            }
+            return pattern.matcher(key).matches();
         }
     }
 
@@ -48,18 +68,12 @@ record StoredValue(String type, Object value, String expected) {
             Resources.text("kv-records.txt")
                     .lines()
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                    .map(Row::parse)
+                    .map(Row::new)
                     .toList();
 
     /** Decodes a value. Falls back to {@link #plain}, because any etcd client can write any key. */
     static StoredValue decode(Bytes key, Bytes value) {
-        String name = key.toUtf8();
-        String type =
-                ROWS.stream()
-                        .filter(row -> row.key().matcher(name).matches())
-                        .map(Row::type)
-                        .findFirst()
-                        .orElse(TEXT);
+        String type = typeOf(key.toUtf8());
         if (type.equals(TEXT)) {
             return plain(value);
         }
@@ -71,19 +85,38 @@ record StoredValue(String type, Object value, String expected) {
         }
     }
 
+    private static String typeOf(String key) {
+        for (Row row : ROWS) {
+            if (row.matches(key)) {
+                return row.type;
+            }
+        }
+        return TEXT;
+    }
+
     /** Returns the value as text, or in hex if it is not UTF-8 or has control characters. */
     static StoredValue plain(Bytes value) {
         String text = utf8(value);
-        boolean binary =
-                text == null
-                        || text.chars()
-                                .anyMatch(
-                                        c -> Character.isISOControl(c) && "\n\r\t".indexOf(c) < 0);
-        return binary ? new StoredValue(HEX, value.toHex(), "") : new StoredValue(TEXT, text, "");
+        return text == null || hasControls(text)
+                ? new StoredValue(HEX, value.toHex(), "")
+                : new StoredValue(TEXT, text, "");
+    }
+
+    private static boolean hasControls(String text) {
+        for (char c : text.toCharArray()) {
+            if (Character.isISOControl(c) && "\n\r\t".indexOf(c) < 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the decoded bytes, or {@code null} if they are not valid UTF-8. */
     static String utf8(Bytes bytes) {
+        String lenient = bytes.toUtf8();
+        if (lenient.indexOf('\uFFFD') < 0) {
+            return lenient;
+        }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes.asByteBuffer()).toString();
         } catch (CharacterCodingException e) {
