@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.debug;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -74,10 +76,13 @@ final class BundleOutput {
         List<Spool.Data> pages = contents.regionPages();
         for (int i = 0; i < pages.size(); i++) {
             progress.update("regions: " + 100 * i / pages.size() + "%");
+            Cancellation.check();
             if (sanitizer.redacts()) {
-                copy(pages.get(i), this::json, writer::regions);
+                // A page is small enough for the heap.
+                ByteArrayOutputStream safe = new ByteArrayOutputStream();
+                json(pages.get(i).open(), discarding ? OutputStream.nullOutputStream() : safe);
+                writer.regions(new ByteArrayInputStream(safe.toByteArray()));
             } else {
-                Cancellation.check();
                 writer.regions(pages.get(i).open());
             }
         }

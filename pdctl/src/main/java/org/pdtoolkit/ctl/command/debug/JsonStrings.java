@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.debug;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -31,12 +30,26 @@ final class JsonStrings {
     private final InputStream in;
     private final OutputStream out;
     private final Policy policy;
-    private final byte[] buffer = new byte[1 << 16];
+    private byte[] buffer = new byte[1 << 16];
     private int position;
     private int limit;
 
     /** The start of the bytes in the buffer that were read but not yet copied. */
     private int pending;
+
+    /** Decoded strings by a hash of their bytes. A long list repeats the same few field names. */
+    private final Decoded[] recent = new Decoded[256];
+
+    private static final class Decoded {
+        final byte[] raw;
+        final String text;
+
+        Decoded(byte[] raw) {
+            this.raw = raw;
+            String literal = new String(raw, StandardCharsets.UTF_8);
+            text = literal.indexOf('\\') < 0 ? literal : (String) Json.parse('"' + literal + '"');
+        }
+    }
 
     private final List<String> path = new ArrayList<>();
 
@@ -59,10 +72,9 @@ final class JsonStrings {
     }
 
     private void run() throws IOException {
-        while (position < limit || fill()) {
+        while (position < limit || fill(limit)) {
             byte next = buffer[position++];
             if (next == '"') {
-                out.write(buffer, pending, position - pending);
                 string();
             } else if (next == '{' || next == '[') {
                 open.append((char) next);
@@ -88,63 +100,68 @@ final class JsonStrings {
         return !open.isEmpty() && open.charAt(open.length() - 1) == '{';
     }
 
-    private boolean fill() throws IOException {
-        out.write(buffer, pending, limit - pending);
-        limit = in.readNBytes(buffer, 0, buffer.length);
-        position = 0;
+    /** Reads more bytes. Copies those before {@code keep}, and moves the others to the front. */
+    private boolean fill(int keep) throws IOException {
+        out.write(buffer, pending, keep - pending);
+        position = limit - keep;
+        byte[] target = position > buffer.length / 2 ? new byte[2 * buffer.length] : buffer;
+        System.arraycopy(buffer, keep, target, 0, position);
+        buffer = target;
         pending = 0;
-        return limit > 0;
+        limit = position + in.readNBytes(buffer, position, buffer.length - position);
+        return limit > position;
     }
 
     /** Handles the string after an opening quote. Drops a string that does not end. */
     private void string() throws IOException {
-        byte[] raw = literal();
-        if (raw == null) {
-            return;
+        int from = position;
+        int end = closingQuote(from);
+        while (end < 0) {
+            if (!fill(from)) {
+                pending = limit;
+                return;
+            }
+            from = 0;
+            end = closingQuote(from);
         }
-        String text = new String(raw, StandardCharsets.UTF_8);
-        if (text.indexOf('\\') >= 0) {
-            text = (String) Json.parse('"' + text + '"');
-        }
-        String replacement = text;
+        position = end + 1;
+        String text = decode(from, end);
         if (expectsName) {
             path.set(path.size() - 1, labelKey != null && text.equals("value") ? labelKey : text);
             expectsName = false;
-        } else {
-            replacement = policy.apply(path, text);
-            if (inObject() && path.getLast().equals("key")) {
-                labelKey = text;
-            }
+            return;
         }
-        out.write(
-                replacement.equals(text)
-                        ? raw
-                        : JsonStringEncoder.getInstance().quoteAsUTF8(replacement));
-        out.write('"');
+        String replacement = policy.apply(path, text);
+        if (inObject() && path.getLast().equals("key")) {
+            labelKey = text;
+        }
+        if (!replacement.equals(text)) {
+            out.write(buffer, pending, from - pending);
+            out.write(JsonStringEncoder.getInstance().quoteAsUTF8(replacement));
+            pending = end;
+        }
     }
 
-    /** Reads up to the closing quote, and returns the bytes before it; null at the end. */
-    private byte[] literal() throws IOException {
-        ByteArrayOutputStream earlier = null;
-        boolean escaped = false;
-        do {
-            int from = position;
-            while (position < limit) {
-                byte next = buffer[position++];
-                if (next == '"' && !escaped) {
-                    pending = position;
-                    if (earlier == null) {
-                        return Arrays.copyOfRange(buffer, from, position - 1);
-                    }
-                    earlier.write(buffer, from, position - 1 - from);
-                    return earlier.toByteArray();
-                }
-                escaped = next == '\\' && !escaped;
+    /** Returns the index of the quote that ends a string, or -1 if the buffer ends first. */
+    private int closingQuote(int from) {
+        byte[] bytes = buffer;
+        for (int i = from; i < limit; i += bytes[i] == '\\' ? 2 : 1) {
+            if (bytes[i] == '"') {
+                return i;
             }
-            earlier = earlier == null ? new ByteArrayOutputStream() : earlier;
-            earlier.write(buffer, from, limit - from);
-            pending = limit;
-        } while (fill());
-        return null;
+        }
+        return -1;
+    }
+
+    private String decode(int from, int end) {
+        int slot =
+                (31 * (end - from) + 7 * buffer[from] + buffer[(from + end) / 2])
+                        & (recent.length - 1);
+        Decoded known = recent[slot];
+        if (known == null || !Arrays.equals(known.raw, 0, known.raw.length, buffer, from, end)) {
+            known = new Decoded(Arrays.copyOfRange(buffer, from, end));
+            recent[slot] = known;
+        }
+        return known.text;
     }
 }
