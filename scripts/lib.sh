@@ -233,11 +233,11 @@ yield_to_inherited_options() {
     jvm_flags=("${kept[@]}")
 }
 
-# Sets jvm_flags to the JVM flags of pdctl, which are tuned for startup time. Only G1 maps archived
-# heap objects directly. The archive is mapped at its original address, because relocating it takes
-# longer than the command. Methods that run only a few times are not compiled.
+# Sets jvm_flags to the JVM flags of pdctl, which are tuned for startup time. The serial collector
+# starts no threads, and has the cheapest barriers. The archive is mapped at its original address, because
+# relocating it takes longer than the command. JDK methods that run only a few times are not compiled.
 find_ctl_flags() {
-    local log_flags
+    local log_flags path
     jvm_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
         -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
         -Dfile.encoding=UTF-8)
@@ -245,13 +245,18 @@ find_ctl_flags() {
     jvm_flags+=(-XX:-AOTRecordTraining -XX:-AOTReplayTraining)
     # Reflection by method handles would generate classes for each record of a response.
     jvm_flags+=(-Djdk.reflect.useNativeAccessorOnly=true)
-    # A TLS handshake spends most of its time in the arithmetic of these packages.
-    jvm_flags+=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,sun.security.*::*,0.1'
-        '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.1')
-    # The JVM refuses a second collector, and a maximum heap below the initial one.
+    # These packages get the usual thresholds: a TLS handshake spends its time in the first two, and a
+    # long list in the others.
+    jvm_flags+=(-XX:CompileCommand=quiet)
+    for path in sun.security java.math java.util.regex java.util.stream com net org; do
+        jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path.*::*,0.1")
+    done
+    # The heap may grow to half the memory of the machine or container. The archive needs compressed
+    # references, which cap it near 30 GiB.
+    jvm_flags+=(-XX:MaxRAMPercentage=50 -XX:+UseCompressedOops)
+    # The JVM refuses a second collector.
     local inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
-    [[ $inherited =~ -Xm[sn]|-XX:(Initial|Min|SoftMax)HeapSize= ]] || jvm_flags+=(-Xmx256m)
-    [[ $inherited =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || jvm_flags+=(-XX:+UseG1GC)
+    [[ $inherited =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || jvm_flags+=(-XX:+UseSerialGC)
     add_common_flags "$1/pdctl.jsa"
     # Scripts parse pdctl's output, so an inherited JVM log stays off.
     jvm_flags+=("${log_flags[@]}")

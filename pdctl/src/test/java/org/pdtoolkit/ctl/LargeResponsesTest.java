@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,6 +19,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.HotLeaders;
 import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.tests.support.Await;
 
 /** Tests that pdctl keeps only what it needs of the responses that grow with a cluster. */
@@ -74,6 +78,26 @@ class LargeResponsesTest {
                 IntStream.range(0, 500).mapToObj(rank -> "" + (2_999 - rank)).toList(),
                 hot.stream().map(ClusterState.Hot::region).toList());
         assertEquals(3_000, HotLeaders.all(client).size());
+    }
+
+    @Test
+    void aLongRegionListIsRequestedOnceAndNotCopied() {
+        String region = "{\"id\":7,\"start_key\":\"" + "AB".repeat(1_000) + "\"}";
+        String list = RegionLists.json(Collections.nCopies(9_000, region));
+        pd.verbatim(API + "regions", "{\"count\":0}").verbatim(API + "regions", list);
+        // The first run loads the jq library.
+        assertEquals("0\n", Cli.run("-u", pd.url(), "region", "--jq", ".count").out());
+
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        Cli filtered = Cli.run("-u", pd.url(), "region", "--jq", "[.regions[].id] | add");
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertEquals(new Cli(0, "63000\n", ""), filtered);
+        assertTrue(allocated < 4L * list.length(), allocated + " bytes allocated");
+        assertTrue(Cli.run("-u", pd.url(), "region").out().equals(list + "\n"));
+        assertEquals(3, pd.requests().size());
     }
 
     private static String hotStore(int store) {

@@ -292,6 +292,11 @@ public final class Invocation {
         show(isForPeople() ? new WriteResults.Done(outcome.get()) : View.success(details));
     }
 
+    /** See {@link Console#withProgress}. */
+    public <T> T withProgress(String what, Supplier<T> work) {
+        return session.console().withProgress(what, work);
+    }
+
     public void note(String text) {
         Console.Tty tty = session.console().tty();
         int columns = tty.err() && !text.contains("\n") ? tty.columns() : 0;

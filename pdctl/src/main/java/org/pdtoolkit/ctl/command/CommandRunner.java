@@ -222,7 +222,7 @@ public final class CommandRunner implements Session.Runner {
             return CtlException.failed(
                     "the result does not fit in pdctl's memory",
                     "'region scan' lists regions page by page; or allow more memory with"
-                            + " _JAVA_OPTIONS=-Xmx2g",
+                            + " _JAVA_OPTIONS=-XX:MaxRAMPercentage=80",
                     e);
         }
         return CtlException.failed(

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -45,6 +46,7 @@ public final class Console {
     /** The exception message for a write to a child process that has exited. */
     private static final String PROGRAM_ENDED = "Stream closed";
 
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
     private static final List<String> HEADS = List.of("pdctl:", "hint:", "note:", "warning:");
 
     private final InputStream in;
@@ -55,6 +57,7 @@ public final class Console {
     private Terminal terminal;
     private boolean capturing;
     private volatile boolean redirected;
+    private volatile boolean prompting;
     private boolean ownsProcess;
     private Predicate<String> pager = text -> false;
     private Prompter asking = this::typedLine;
@@ -278,7 +281,12 @@ public final class Console {
 
     /** Prompts with {@link ControllingTerminal#ask}. Returns {@code null} if that is impossible. */
     public String askTerminal(String question, boolean echo) {
-        return ownsProcess && !capturing ? ControllingTerminal.ask(question, echo) : null;
+        prompting = true;
+        try {
+            return ownsProcess && !capturing ? ControllingTerminal.ask(question, echo) : null;
+        } finally {
+            prompting = false;
+        }
     }
 
     /** Sets the {@link Prompter} that {@link #ask} uses. */
@@ -298,6 +306,25 @@ public final class Console {
             // Treat an I/O error as an empty reply, which counts as "no".
         }
         return line.toString(StandardCharsets.UTF_8).strip();
+    }
+
+    /**
+     * Runs work that may take long, and on a terminal says every two seconds that it continues.
+     *
+     * @param what such as "reading the regions"
+     */
+    public <T> T withProgress(String what, Supplier<T> work) {
+        if (!tty.err() || capturing || !ownsProcess) {
+            return work.get();
+        }
+        return Ticker.during(
+                PROGRESS_INTERVAL,
+                elapsed -> {
+                    if (!prompting) {
+                        note("note: still " + what + " (" + elapsed.toSeconds() + "s)");
+                    }
+                },
+                work);
     }
 
     /** Writes a line to standard error, keeping it out of the data on standard output. */

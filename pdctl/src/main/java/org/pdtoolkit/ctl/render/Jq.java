@@ -1,6 +1,9 @@
 package org.pdtoolkit.ctl.render;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
@@ -11,18 +14,21 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import net.thisptr.jackson.jq.JsonQuery;
 import net.thisptr.jackson.jq.Scope;
 import net.thisptr.jackson.jq.Version;
 import net.thisptr.jackson.jq.Versions;
 import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /** A compiled jq expression. The jq library is large, so it is only loaded for {@code --jq}. */
@@ -64,53 +70,70 @@ final class Jq {
                 "for example: pdctl member --jq '.members[].name'");
     }
 
-    /** Returns all results of the expression for a value. */
-    List<Object> apply(Object tree) {
-        List<Object> results = new ArrayList<>();
+    /** Runs the expression on a JSON document, and converts each result when it is consumed. */
+    Stream<Object> apply(Body json) {
+        JsonNode[] input = new JsonNode[1];
+        json.parse(in -> input[0] = read(in));
+        List<JsonNode> results = new ArrayList<>();
         try {
-            query.apply(Scope.newChildScope(BUILTINS), node(tree), r -> results.add(tree(r)));
+            query.apply(Scope.newChildScope(BUILTINS), input[0], results::add);
         } catch (JqBuiltins.Halt e) {
-            return results;
+            // The results until then count.
         } catch (JsonProcessingException e) {
             throw CtlException.failed(
                     "the jq expression failed on this response: " + firstLine(e),
                     "run with -o json and without --jq to see the response",
                     e);
         }
-        return results;
+        return results.stream().map(Jq::tree);
     }
 
     private static String firstLine(JsonProcessingException e) {
         return String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("").strip();
     }
 
-    private static JsonNode node(Object tree) {
-        if (tree instanceof Map<?, ?> map) {
-            ObjectNode object = JsonNodeFactory.instance.objectNode();
-            map.forEach((name, value) -> object.set(name.toString(), node(value)));
-            return object;
+    private static JsonNode read(InputStream json) throws IOException {
+        try (JsonParser in = new JsonFactory().createParser(json)) {
+            if (in.nextToken() == null) {
+                throw new IOException("not valid JSON: the input is empty");
+            }
+            JsonNode node = node(in);
+            if (in.nextToken() != null) {
+                throw new IOException("not valid JSON: unexpected data after the first value");
+            }
+            return node;
+        } catch (JsonProcessingException e) {
+            throw new IOException("not valid JSON: " + e.getOriginalMessage(), e);
         }
-        if (tree instanceof List<?> list) {
-            ArrayNode array = JsonNodeFactory.instance.arrayNode();
-            list.forEach(item -> array.add(node(item)));
-            return array;
-        }
-        if (tree instanceof JsonNumber || tree instanceof Number) {
-            return number(tree.toString());
-        }
-        if (tree instanceof Boolean flag) {
-            return BooleanNode.valueOf(flag);
-        }
-        return tree == null ? NullNode.getInstance() : TextNode.valueOf(tree.toString());
     }
 
-    private static JsonNode number(String text) {
-        if (!text.matches("-?\\d+")) {
-            return DecimalNode.valueOf(new BigDecimal(text));
-        }
-        return text.length() <= LONG_DIGITS_MAX
-                ? LongNode.valueOf(Long.parseLong(text))
-                : BigIntegerNode.valueOf(new BigInteger(text));
+    /** Reads the value at the current token. Unlike Jackson's mapper, keeps every digit. */
+    private static JsonNode node(JsonParser in) throws IOException {
+        return switch (in.currentToken()) {
+            case START_OBJECT -> {
+                ObjectNode object = JsonNodeFactory.instance.objectNode();
+                for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                    in.nextToken();
+                    object.set(name, node(in));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                ArrayNode array = JsonNodeFactory.instance.arrayNode();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    array.add(node(in));
+                }
+                yield array;
+            }
+            case VALUE_NUMBER_INT ->
+                    in.getTextLength() <= LONG_DIGITS_MAX
+                            ? LongNode.valueOf(in.getLongValue())
+                            : BigIntegerNode.valueOf(in.getBigIntegerValue());
+            case VALUE_NUMBER_FLOAT -> DecimalNode.valueOf(new BigDecimal(in.getText()));
+            case VALUE_TRUE, VALUE_FALSE -> BooleanNode.valueOf(in.getBooleanValue());
+            case VALUE_NULL -> NullNode.getInstance();
+            default -> TextNode.valueOf(in.getText());
+        };
     }
 
     private static Object tree(JsonNode node) {

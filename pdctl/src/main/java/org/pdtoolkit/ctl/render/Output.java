@@ -3,6 +3,8 @@ package org.pdtoolkit.ctl.render;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.WriteWatch;
@@ -51,7 +53,7 @@ public final class Output {
         }
     }
 
-    private static Object tree(View view) {
+    static Object tree(View view) {
         Object tree = view.tree();
         return isSuccess(tree) ? WriteWatch.describe(tree) : tree;
     }
@@ -65,8 +67,13 @@ public final class Output {
         boolean human = format == null && jq == null && view.defaultsToTable();
         if (format == Format.TABLE || human && console.tty().out()) {
             console.writeStyled(picture(view));
+        } else if (jq != null) {
+            Body json = view.json();
+            console.data(console.withProgress("applying --jq", () -> filtered(jq.apply(json))));
+        } else if (format == null || format == Format.RAW) {
+            view.printRaw(console);
         } else {
-            console.data(jq == null ? text(view) : filtered(jq.apply(tree(view))));
+            console.data(text(view));
         }
         first = false;
     }
@@ -90,7 +97,7 @@ public final class Output {
     private String picture(View view) {
         Colors paint = console.paint();
         if (jq != null || !headers) {
-            Table table = jq == null ? view.table() : Table.of(jq.apply(tree(view)));
+            Table table = jq == null ? view.table() : Table.of(jq.apply(view.json()).toList());
             Table shown = headers ? table : new Table(List.of(), table.rows());
             return shown.text(console.tty().columns(), paint);
         }
@@ -98,13 +105,12 @@ public final class Output {
     }
 
     private String text(View view) {
-        return switch (format == null ? Format.RAW : format) {
-            case RAW -> view.raw();
+        return switch (format) {
             case JSON -> Json.pretty(tree(view));
-            case JSONL -> lines(Records.of(tree(view)));
+            case JSONL -> lines(Records.of(tree(view)).stream());
             case YAML -> yaml(tree(view));
             case CSV, TSV -> fields(view.tree());
-            case TABLE -> throw new IllegalStateException("tables are rendered separately");
+            case RAW, TABLE -> throw new IllegalStateException(format + " is printed separately");
         };
     }
 
@@ -122,7 +128,7 @@ public final class Output {
     }
 
     /** Formats the results of the jq filter, each as one record. */
-    private String filtered(List<Object> results) {
+    private String filtered(Stream<Object> results) {
         if (format == null) {
             return lines(results);
         }
@@ -132,7 +138,7 @@ public final class Output {
             case JSON -> results.forEach(r -> text.append(Json.pretty(r)));
             case JSONL -> text.append(lines(results));
             case YAML -> results.forEach(r -> text.append(yaml(r)));
-            case CSV, TSV -> text.append(sheet().text(results));
+            case CSV, TSV -> text.append(sheet().text(results.toList()));
             case TABLE -> throw new IllegalStateException("tables are rendered separately");
         }
         return text.toString();
@@ -143,7 +149,7 @@ public final class Output {
         return value instanceof String text ? text : Json.compact(value);
     }
 
-    private static String lines(List<?> items) {
+    private static String lines(Stream<?> items) {
         StringBuilder text = new StringBuilder();
         items.forEach(item -> text.append(Json.compact(item)).append('\n'));
         return text.toString();

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.render;
 
 import java.util.Map;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.WriteWatch;
 
@@ -11,6 +12,16 @@ public interface View {
 
     /** Returns the value for JSON output; see {@link Json}. */
     Object tree();
+
+    /** Prints {@link #raw}. */
+    default void printRaw(Console console) {
+        console.data(raw());
+    }
+
+    /** Returns {@link #tree} as a JSON document, which is the input of a jq filter. */
+    default Body json() {
+        return Body.of(Json.compact(Output.tree(this)));
+    }
 
     /** Returns the human-readable table. */
     default Table table() {

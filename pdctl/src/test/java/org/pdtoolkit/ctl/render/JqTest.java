@@ -8,15 +8,15 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 
 /** Checks the syntax and builtins that pdctl adds to jackson-jq. The results are jq 1.7.1's. */
 class JqTest {
-    private static final Object STORES =
-            Json.parse(
-                    "{\"count\":2,\"stores\":[{\"id\":1,\"at\":1700000000123456789},{\"id\":2}]}");
+    private static final Body STORES =
+            Body.of("{\"count\":2,\"stores\":[{\"id\":1,\"at\":1700000000123456789},{\"id\":2}]}");
 
     @ParameterizedTest
     @CsvSource(
@@ -54,7 +54,7 @@ class JqTest {
                     1, halt, 2                                         => 1
                     """)
     void computesWhatJqDoes(String expression, String results) {
-        List<Object> got = new Jq(expression).apply(STORES);
+        List<Object> got = new Jq(expression).apply(STORES).toList();
 
         assertEquals(results, got.stream().map(Json::compact).collect(Collectors.joining(" ")));
     }

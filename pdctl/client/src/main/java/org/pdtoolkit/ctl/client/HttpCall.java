@@ -22,14 +22,17 @@ final class HttpCall extends DefaultBHttpClientConnection {
     private static final Http1Config LIMITS =
             Http1Config.custom().setMaxLineLength(64 << 10).setMaxHeaderCount(1_000).build();
 
+    private static final int BYTES_PER_TIMEOUT = 32 << 20;
+
     private final ClassicHttpResponse response;
     private boolean ended;
 
     /**
      * Sends the request, and reads the head of the response.
      *
-     * @param deadline the {@link System#nanoTime} by which the whole response must arrive. Unlike a
-     *     timeout per read, a deadline also stops a body that trickles in slowly.
+     * @param deadline the {@link System#nanoTime} by which the response must arrive. Unlike a
+     *     timeout per read, a deadline also stops a body that trickles in slowly. It is renewed
+     *     after each {@link #BYTES_PER_TIMEOUT}, so that it does not limit the size of a list.
      */
     HttpCall(Socket socket, ClassicHttpRequest request, long deadline) throws IOException {
         super(LIMITS, null, StandardCharsets.UTF_8.newEncoder());
@@ -64,11 +67,20 @@ final class HttpCall extends DefaultBHttpClientConnection {
     }
 
     private InputStream until(Socket socket, long deadline) throws IOException {
+        long timeout = deadline - System.nanoTime();
         return new BlockInput(socket.getInputStream()) {
+            private long due = deadline;
+            private long received;
+
             @Override
             public int read(byte[] bytes, int from, int length) throws IOException {
-                socket.setSoTimeout(Dialer.millisTo(deadline));
+                socket.setSoTimeout(Dialer.millisTo(due));
                 int count = in.read(bytes, from, length);
+                received += count;
+                if (received >= BYTES_PER_TIMEOUT) {
+                    received = 0;
+                    due = System.nanoTime() + timeout;
+                }
                 ended |= count < 0;
                 return count;
             }

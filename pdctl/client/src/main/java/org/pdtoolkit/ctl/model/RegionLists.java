@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,11 +8,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.pdtoolkit.api.ApiJson;
-import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.RegionApi.Regions;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Json;
@@ -40,6 +39,13 @@ public record RegionLists(PdClient client, boolean local) {
     public void body(Route<?> route, BodyReader reader) {
         Request request = new Request("get the regions", route);
         client.read(local ? request.local() : request, reader);
+    }
+
+    /** Returns the body of a list, or {@code null} if it has more than {@code bytesMax}. */
+    public Body download(Route<?> route, long bytesMax) {
+        Body[] body = new Body[1];
+        body(route, in -> body[0] = Body.read(in, bytesMax));
+        return body[0];
     }
 
     /** Returns the number of all regions, or -1 if it is unknown. */
@@ -135,17 +141,10 @@ public record RegionLists(PdClient client, boolean local) {
     }
 
     /** Returns a list with only the wanted regions. */
-    public static String filtered(String list, Predicate<Region> wanted) {
+    public static Body filtered(Body list, Predicate<Region> wanted) {
         List<String> kept = new ArrayList<>();
-        try {
-            select(
-                    new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)),
-                    wanted,
-                    listed -> kept.add(listed.json()));
-        } catch (IOException | InvalidJsonException e) {
-            throw Json.invalid(e);
-        }
-        return json(kept);
+        list.parse(in -> select(in, wanted, listed -> kept.add(listed.json())));
+        return Body.of(json(kept));
     }
 
     /** Returns a list in PD's form. */

@@ -1,9 +1,9 @@
 package org.pdtoolkit.ctl.model;
 
-import java.io.ByteArrayInputStream;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -19,6 +19,7 @@ import org.pdtoolkit.api.RegionApi.RegionInfo;
 import org.pdtoolkit.api.RegionApi.Regions;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -105,17 +106,40 @@ public final class RegionScan {
 
     /** Parses a response that is a region list or a single region. */
     public static List<Region> list(String body) {
-        List<Region> regions = new ArrayList<>();
         // Wrap a single region, so that one parser serves both forms.
-        String list = body.contains("\"regions\"") ? body : RegionLists.json(List.of(body));
-        try {
-            parse(
-                    new ByteArrayInputStream(list.getBytes(StandardCharsets.UTF_8)),
-                    (region, count) -> regions.add(region));
-        } catch (IOException | InvalidJsonException e) {
-            throw Json.invalid(e);
-        }
+        return list(Body.of(body.contains("\"regions\"") ? body : RegionLists.json(List.of(body))));
+    }
+
+    /** Parses a region list. */
+    public static List<Region> list(Body body) {
+        List<Region> regions = new ArrayList<>();
+        body.parse(in -> parse(in, (region, count) -> regions.add(region)));
         return regions;
+    }
+
+    /** Returns the end keys of a region list, and skips all other fields. */
+    public static List<Bytes> endKeys(InputStream body) throws IOException {
+        List<Bytes> keys = new ArrayList<>();
+        RegionApi.stream(body, in -> keys.add(endKey(in)));
+        return keys;
+    }
+
+    private static Bytes endKey(JsonParser in) throws IOException {
+        String key = null;
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            if (in.nextToken() == JsonToken.VALUE_STRING && name.equals("end_key")) {
+                key = in.getText();
+            }
+            in.skipChildren();
+        }
+        if (key == null) {
+            throw InvalidJsonException.missing("end_key");
+        }
+        try {
+            return Bytes.wrap(HexFormat.of().parseHex(key));
+        } catch (IllegalArgumentException e) {
+            throw InvalidJsonException.mistyped("end_key", Json.compact(key), "a key in hex");
+        }
     }
 
     /** Returns a key as PD's JSON has it, in upper-case hex. */

@@ -86,7 +86,10 @@ final class SettingsCommands {
     }
 
     private static void export(Invocation call) {
-        SettingsExport export = new SettingsExport(new LiveSettings(call.client()));
+        SettingsExport export =
+                call.withProgress(
+                        "reading the settings",
+                        () -> new SettingsExport(new LiveSettings(call.client())));
         note(call, export.notes());
         noteTemporary(call, TemporarySettings.read(call.client()));
         String file = PlacementRules.fileOr(call, "--out", YamlFile.STANDARD_INPUT);
@@ -108,11 +111,14 @@ final class SettingsCommands {
         SettingsFile file = new SettingsFile(source);
         file.requireValid(call.session().console());
         SettingsPlan plan =
-                new SettingsPlan(
-                        file,
-                        new LiveSettings(call.client()),
-                        call.flag(PRUNE),
-                        call.flag(OTHER_CLUSTER));
+                call.withProgress(
+                        "comparing the settings",
+                        () ->
+                                new SettingsPlan(
+                                        file,
+                                        new LiveSettings(call.client()),
+                                        call.flag(PRUNE),
+                                        call.flag(OTHER_CLUSTER)));
         file.requireValid(call.session().console());
         return plan;
     }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.api.ClusterApi;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.ResourceApi;
@@ -39,12 +37,14 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Transport;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.tidb.Catalog;
 import org.pdtoolkit.ctl.tidb.SavedSchema;
 import org.pdtoolkit.ctl.tidb.TableKeys;
 import org.pdtoolkit.ctl.tidb.Tidb;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
  * Collects the data of a cluster. Runs pdctl's own commands through the {@link Recorder}, so a
@@ -52,7 +52,7 @@ import org.pdtoolkit.ctl.tidb.Tidb;
  */
 final class ClusterCollector {
     private static final Duration LARGE_RESPONSE = Duration.ofSeconds(60);
-    private static final int PAGE_REGIONS = 10_240;
+
     private static final int TIMEOUTS_MAX = 2;
 
     /** Read as streams, because the command 'region check' holds its whole list in memory. */
@@ -334,18 +334,14 @@ final class ClusterCollector {
         PdClient client = new PdClient(leader.withTransport(null)).waitingForLeader(() -> {});
         List<Spool.Data> pages = new ArrayList<>();
         long count = 0;
-        String from = "";
+        Bytes from = Bytes.EMPTY;
         do {
             RegionPage page = new RegionPage();
-            String key = from.replaceAll("..", "%$0");
-            client.read(
-                    "read them",
-                    RegionApi.SCAN.query("key=" + key + "&limit=" + PAGE_REGIONS),
-                    page);
+            client.read("read them", RegionScan.page(new KeySpan(from, Bytes.EMPTY)), page);
             pages.add(page.data);
             count += page.regions;
             progress.update(String.format(Locale.ROOT, "%,d regions", count));
-            from = page.endKey.compareToIgnoreCase(from) > 0 ? page.endKey : "";
+            from = page.endKey.compareTo(from) > 0 ? page.endKey : Bytes.EMPTY;
         } while (!from.isEmpty());
         contents.setRegionPages(pages);
     }
@@ -354,24 +350,21 @@ final class ClusterCollector {
     private final class RegionPage implements BodyReader {
         private Spool.Data data;
         private int regions;
-        private String endKey;
+        private Bytes endKey;
 
         @Override
         public void read(InputStream body) throws IOException {
             regions = 0;
-            endKey = "";
+            endKey = Bytes.EMPTY;
             data = contents.spool().store(body, Long.MAX_VALUE);
-            RegionApi.stream(
-                    data.open(),
-                    in -> {
-                        regions++;
-                        endKey = ApiJson.read(RuleApi.Range.class, in).endKey();
-                        long table = TableKeys.idOf(Bytes.wrap(HexFormat.of().parseHex(endKey)));
-                        if (table != TableKeys.NO_TABLE) {
-                            tableIds.add(table);
-                        }
-                        return true;
-                    });
+            for (Bytes key : RegionScan.endKeys(data.open())) {
+                regions++;
+                endKey = key;
+                long table = TableKeys.idOf(key);
+                if (table != TableKeys.NO_TABLE) {
+                    tableIds.add(table);
+                }
+            }
         }
     }
 }

@@ -6,7 +6,7 @@ import org.pdtoolkit.ctl.render.SafeText;
 
 /** Prints each step of the collection, and every few seconds how far it is. Thread-safe. */
 final class Progress {
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Console console;
     private long lastNanos;

@@ -100,7 +100,10 @@ public final class EventsCommand {
                         .withTable(TableOption.read(call));
         int limit = TimelinePrinter.limit(call);
         Instant readAt = call.client().now();
-        Timeline.Result result = Timeline.open(call.client().connection()).read(filter, limit);
+        Timeline.Result result =
+                call.withProgress(
+                        "reading the history",
+                        () -> Timeline.open(call.client().connection()).read(filter, limit));
         TimelinePrinter printer = new TimelinePrinter(call);
         if (!call.flag(ALL)
                 && call.settings().format() == null

@@ -1,6 +1,6 @@
 package org.pdtoolkit.ctl.command.region;
 
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -14,12 +14,14 @@ import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.HealthNotes;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -42,7 +44,7 @@ public final class RegionCommand {
             "let a follower respond instead of forwarding to the leader";
     private static final int SCAN = 1_024;
     private static final int TOP_DEFAULT = 16;
-    private static final int LIST_BYTES_MAX = 16 << 20;
+    private static final int PARSED_BYTES_MAX = 16 << 20;
     private static final List<String> HISTOGRAMS = List.of("hist-size", "hist-keys");
     private static final List<String> CHECKS =
             Stream.concat(RegionFilter.CHECKS.stream(), HISTOGRAMS.stream()).toList();
@@ -117,25 +119,34 @@ public final class RegionCommand {
                 : call.client().call("get the regions", path);
     }
 
+    /** Returns a list of any length. A bundle would order a streamed list differently. */
+    private static Body list(Invocation call, Route<?> path) {
+        return call.settings().connection().isOffline()
+                ? Body.of(get(call, path).body())
+                : download(call, path, Long.MAX_VALUE);
+    }
+
+    private static Body download(Invocation call, Route<?> path, long bytesMax) {
+        RegionLists lists = new RegionLists(call.client(), call.flag(NO_FORWARD));
+        return call.withProgress("reading the regions", () -> lists.download(path, bytesMax));
+    }
+
     static void regions(Invocation call, Route<?> path) {
         RegionsOfTable table = RegionsOfTable.read(call);
         if (table == null) {
-            showList(call, get(call, path).body(), null);
+            showList(call, list(call, path), null);
         } else {
             table.showPartOf(path, region -> true);
         }
     }
 
     /** Prints a list, and on a terminal how many of all regions it has. */
-    static void showList(Invocation call, String body, RegionOrder order) {
+    static void showList(Invocation call, Body body, RegionOrder order) {
         showList(call, body, order, regions -> "");
     }
 
     private static void showList(
-            Invocation call,
-            String body,
-            RegionOrder order,
-            Function<List<Region>, String> ending) {
+            Invocation call, Body body, RegionOrder order, Function<List<Region>, String> ending) {
         RegionView.of(call, order).show(call, body);
         if (call.isTableForPeople()) {
             List<Region> regions =
@@ -186,8 +197,10 @@ public final class RegionCommand {
             showOne(call, RegionApi.BY_ID.at(id), "region " + id + " does not exist");
         } else {
             // A bundle streams its list without the count.
-            String body =
-                    selects || call.settings().connection().isOffline() ? null : shortList(call);
+            Body body =
+                    selects || call.settings().connection().isOffline()
+                            ? null
+                            : download(call, RegionApi.REGIONS, wholeListBytesMax(call));
             if (body == null) {
                 RegionListing.run(call, RegionFilters.of(call));
             } else {
@@ -196,16 +209,17 @@ public final class RegionCommand {
         }
     }
 
-    /**
-     * Returns PD's list of all regions as it is, or {@code null} if that is too long for the heap.
-     */
-    private static String shortList(Invocation call) {
-        byte[][] body = new byte[1][];
-        new RegionLists(call.client(), call.flag(NO_FORWARD))
-                .body(RegionApi.REGIONS, in -> body[0] = in.readNBytes(LIST_BYTES_MAX));
-        return body[0].length == LIST_BYTES_MAX
-                ? null
-                : new String(body[0], StandardCharsets.UTF_8);
+    /** Returns the size above which the list of all regions is read and printed in parts. */
+    private static long wholeListBytesMax(Invocation call) {
+        if (call.settings().jq() != null) {
+            return Long.MAX_VALUE;
+        }
+        Format format = call.settings().format();
+        boolean unparsed =
+                (format == null || format == Format.RAW)
+                        && !call.session().console().tty().out()
+                        && !call.flag(GlobalOptions.NAMES);
+        return unparsed ? Runtime.getRuntime().maxMemory() / 4 : PARSED_BYTES_MAX;
     }
 
     private static CommandNode keyed(String name, String summary, Action action) {
@@ -269,7 +283,7 @@ public final class RegionCommand {
         }
         showList(
                 call,
-                get(call, RegionApi.SCAN.query(path.toString())).body(),
+                list(call, RegionApi.SCAN.query(path.toString())),
                 null,
                 regions -> {
                     Bytes reached = regions.isEmpty() ? Bytes.EMPTY : regions.getLast().endKey();
@@ -307,13 +321,14 @@ public final class RegionCommand {
             Route<?> path =
                     RegionApi.SCAN.query(
                             "key=" + Keys.urlEncode(from.toArray()) + "&limit=" + SCAN);
-            String body = get(call, path).body();
-            List<Region> regions = RegionScan.list(body);
-            if (regions.isEmpty()) {
+            Body body = list(call, path);
+            List<Bytes> ends = new ArrayList<>();
+            body.parse(in -> ends.addAll(RegionScan.endKeys(in)));
+            if (ends.isEmpty()) {
                 return;
             }
             view.show(call, body);
-            from = regions.getLast().endKey();
+            from = ends.getLast();
         } while (!from.isEmpty());
     }
 
@@ -367,10 +382,10 @@ public final class RegionCommand {
             histogram(
                     call, path.query("bound=" + (words.size() > 1 ? limit(words.get(1)) : usual)));
         } else {
-            String body = get(call, path).body();
+            Body body = list(call, path);
             showList(call, body, null);
             if (call.client().connection().isOffline()) {
-                noteIfCut(call, Json.read(RegionApi.CHECK, body));
+                noteIfCut(call, Json.read(RegionApi.CHECK, body.text()));
             }
             if (call.isForPeople() || call.settings().format() == Format.TABLE) {
                 HealthNotes.afterChecks(call, Set.of(problem), false);
@@ -436,7 +451,7 @@ public final class RegionCommand {
             table.showPartOf(path, wanted);
             return;
         }
-        String body = get(call, path).body();
+        Body body = list(call, path);
         if (!RegionScan.list(body).stream().allMatch(wanted)) {
             body = RegionLists.filtered(body, wanted);
         }
@@ -449,8 +464,7 @@ public final class RegionCommand {
         if (Cancellation.orElse(
                 () ->
                         StoreLiveness.read(call.client()).get(store) == null
-                                && RegionScan.list(get(call, RegionApi.OF_STORE.at(id)).body())
-                                        .isEmpty(),
+                                && RegionScan.list(list(call, RegionApi.OF_STORE.at(id))).isEmpty(),
                 false)) {
             throw unknownStore(id);
         }
@@ -480,7 +494,7 @@ public final class RegionCommand {
                             limit == null ? TOP_DEFAULT : Long.parseLong(limit));
         } else {
             Route<?> path = RegionApi.TOP.at(route).query(limit == null ? "" : "limit=" + limit);
-            showList(call, get(call, path).body(), RegionOrder.ofRoute(route));
+            showList(call, list(call, path), RegionOrder.ofRoute(route));
         }
     }
 

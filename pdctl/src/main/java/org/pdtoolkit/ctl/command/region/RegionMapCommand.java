@@ -45,7 +45,10 @@ final class RegionMapCommand {
         }
         TableRanges table = TableOption.read(call);
         List<RegionSummary> regions =
-                table == null ? RegionSummary.readAll(call.client()) : new ArrayList<>();
+                table == null
+                        ? call.withProgress(
+                                "reading the regions", () -> RegionSummary.readAll(call.client()))
+                        : new ArrayList<>();
         if (table != null) {
             Map<List<Long>, List<Long>> combinations = new HashMap<>();
             table.scan(

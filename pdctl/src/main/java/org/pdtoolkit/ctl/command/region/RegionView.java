@@ -2,15 +2,20 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.render.ResponseView;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.schedule.outage.RegionHealth;
 import org.pdtoolkit.schedule.region.Region;
@@ -49,7 +54,43 @@ record RegionView(TableNames names, RegionStates states, RegionOrder order, bool
 
     /** Prints a response of PD, which is one region or a list of regions. */
     void show(Invocation call, String body) {
-        call.show(new TabularResponse(body + "\n", tree -> fitted(RegionScan.list(body), call)));
+        show(call, Body.of(body), () -> RegionScan.list(body));
+    }
+
+    /** Prints a list of regions. */
+    void show(Invocation call, Body list) {
+        show(call, list, () -> RegionScan.list(list));
+    }
+
+    private void show(Invocation call, Body body, Supplier<List<Region>> regions) {
+        Received received = new Received(body, () -> fitted(regions.get(), call));
+        call.show(
+                call.flag(GlobalOptions.NAMES)
+                        ? new TabularResponse(received.raw(), tree -> received.table())
+                        : received);
+    }
+
+    /** A response that is parsed only if the output format needs that, and then only once. */
+    private record Received(Body json, Supplier<Table> rows) implements TableView, ResponseView {
+        @Override
+        public String raw() {
+            return json.text() + "\n";
+        }
+
+        @Override
+        public void printRaw(Console console) {
+            if (console.tty().out()) {
+                console.data(raw());
+            } else {
+                json.blocks().forEach(console::write);
+                console.data("\n");
+            }
+        }
+
+        @Override
+        public Table table() {
+            return rows.get();
+        }
     }
 
     /** What the user has asked for, and any trouble, take the room of other columns. */

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TableOption;
+import org.pdtoolkit.ctl.client.Body;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.tidb.TableRanges;
@@ -62,8 +63,8 @@ record RegionsOfTable(Invocation call, TableRanges table) {
         RegionCommand.showList(call, json(best), order);
     }
 
-    private static String json(Collection<RegionLists.Listed> regions) {
-        return RegionLists.json(regions.stream().map(RegionLists.Listed::json).toList());
+    private static Body json(Collection<RegionLists.Listed> regions) {
+        return Body.of(RegionLists.json(regions.stream().map(RegionLists.Listed::json).toList()));
     }
 
     private boolean overlaps(Region region) {

@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -69,7 +70,9 @@ public final class LabelCommand {
                 .forEach(one -> stores.put(one.id(), new Store(one.info())));
         stores.values().removeIf(store -> store.info().tiflash());
         List<Region> regions =
-                RegionScan.list(call.client().call("get the regions", RegionApi.REGIONS).body());
+                RegionScan.list(
+                        new RegionLists(call.client(), false)
+                                .download(RegionApi.REGIONS, Long.MAX_VALUE));
         List<String> keys = RegionStates.locationLabels(call.client());
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
         Map<String, Long> counts = new TreeMap<>();
