@@ -26,13 +26,10 @@ import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
 /**
- * The modes of {@code scripts/bench/storage} that run one member per backend: the bytes that it
+ * The modes of the benchmark {@code storage} that run one member per backend: the bytes that it
  * writes, and its disk usage under overwrites. Needs Linux.
- *
- * <p>Arguments: the launcher, a directory, the backends, whether to print JSON, and then either
- * {@code writes IDLE_SECONDS} or {@code overwrite MINUTES DATA_MIB}.
  */
-public final class DiskBench {
+final class DiskBench {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final double MIB = 1 << 20;
     private static final int SECONDS_PER_DAY = 86_400;
@@ -64,27 +61,35 @@ public final class DiskBench {
         this.session = session;
     }
 
-    public static void main(String[] arguments) throws Exception {
-        boolean json = Boolean.parseBoolean(arguments[3]);
-        int duration = Integer.parseInt(arguments[5]);
+    /** Measures the writes if {@code idleSeconds} is positive, and overwrites otherwise. */
+    static void run(
+            Path parent,
+            List<String> backends,
+            boolean json,
+            int idleSeconds,
+            int minutes,
+            int dataMib)
+            throws Exception {
         boolean level = true;
-        for (String backend : arguments[2].split(",", -1)) {
-            Path directory = Path.of(arguments[1], backend);
-            ClusterSpec spec = ClusterSpec.of(List.of(backend), directory).program(arguments[0]);
+        for (String backend : backends) {
+            Path directory = parent.resolve(backend);
+            ClusterSpec spec = ClusterSpec.of(List.of(backend), directory).program(Programs.NODE);
             try (ProcessCluster cluster = new ProcessCluster(spec);
                     EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
                 cluster.start();
                 Path data = cluster.dataDir(cluster.awaitLeader(PATIENCE));
                 long pid = cluster.nodes().get(0).pid();
                 DiskBench bench = new DiskBench(backend, json, data, pid, session);
-                if (arguments[4].equals("writes")) {
-                    bench.measureWrites(duration);
+                if (idleSeconds > 0) {
+                    bench.measureWrites(idleSeconds);
                 } else {
-                    level &= bench.overwrite(duration * 60, Integer.parseInt(arguments[6]));
+                    level &= bench.overwrite(minutes * 60, dataMib);
                 }
             }
         }
-        System.exit(level ? 0 : 1);
+        if (!level) {
+            throw new IllegalStateException("the disk usage has kept growing");
+        }
     }
 
     private void measureWrites(int idleSeconds) throws IOException, InterruptedException {

@@ -1,7 +1,6 @@
 package org.pdtoolkit.tests.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntConsumer;
+import java.util.stream.DoubleStream;
+import org.pdtoolkit.tests.bench.report.Statistics;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.KvWriter;
 import org.pdtoolkit.tests.process.NodeProcess;
@@ -16,6 +17,8 @@ import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.ClusterSpec;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Repeatedly kills, pauses and transfers the leader of a cluster under load. Reports how long
@@ -100,23 +103,16 @@ public final class FailoverBench {
         }
 
         private static String percentiles(double[] values) {
-            double[] sorted = values.clone();
-            Arrays.sort(sorted);
-            if (sorted.length == 0) {
+            List<Double> all = Arrays.stream(values).boxed().toList();
+            if (all.isEmpty()) {
                 return "null";
             }
             return String.format(
                     Locale.ROOT,
                     "{\"min\":%.1f,\"p50\":%.1f,\"p90\":%.1f,\"p95\":%.1f,\"max\":%.1f}",
-                    sorted[0],
-                    sorted[(sorted.length - 1) / 2],
-                    quantile(sorted, 0.9),
-                    quantile(sorted, 0.95),
-                    sorted[sorted.length - 1]);
-        }
-
-        private static double quantile(double[] sorted, double part) {
-            return sorted[(int) Math.ceil(part * sorted.length) - 1];
+                    DoubleStream.of(0, 0.5, 0.9, 0.95, 1)
+                            .mapToObj(share -> Statistics.quantile(all, share))
+                            .toArray());
         }
     }
 
@@ -283,26 +279,36 @@ public final class FailoverBench {
         TsoClient.awaitMore(clients, count, PATIENCE);
     }
 
-    /**
-     * Prints one JSON line, and exits with code 1 if a guarantee was violated.
-     *
-     * <p>Arguments: number of kills (20), number of transfers (10), storage backend of each member
-     * (file,file,file), number of pauses (5), maximum timestamps per request (64).
-     */
-    public static void main(String[] arguments) throws IOException {
-        int kills = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20;
-        int transfers = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 10;
-        Path directory = Files.createTempDirectory("pd-failover");
-        String storages = arguments.length > 2 ? arguments[2] : "file,file,file";
-        int pauses = arguments.length > 3 ? Integer.parseInt(arguments[3]) : 5;
-        int countMax = arguments.length > 4 ? Integer.parseInt(arguments[4]) : COUNT_MAX;
-        Plan plan = new Plan(kills, pauses, transfers, countMax, true, killed -> {});
-        Result result = run(List.of(storages.split(",")), directory, plan);
-        System.out.println(result.json());
-        result.violations().forEach(System.err::println);
-        if (!result.holds()) {
-            System.err.println("logs and data: " + directory);
-            System.exit(1);
+    @Command(
+            name = "faults",
+            description = {
+                "Kills, pauses and transfers pd-node's leader under load, and checks the guarantees.",
+                "Prints the milliseconds without a timestamp or a leader as JSON."
+            })
+    static final class Faults extends Benchmark {
+        @Option(names = "--kills", description = "Kills of the leader.")
+        private int kills = 20;
+
+        @Option(names = "--pauses", description = "Pauses of the leader.")
+        private int pauses = 5;
+
+        @Option(names = "--transfers", description = "Leader transfers.")
+        private int transfers = 10;
+
+        @Option(names = "--storages", split = ",", description = "The backend of each member.")
+        private List<String> storages = List.of("file", "file", "file");
+
+        @Option(names = "--count", description = "The most timestamps in one request.")
+        private int countMax = COUNT_MAX;
+
+        @Override
+        void run() throws IOException {
+            Plan plan = new Plan(kills, pauses, transfers, countMax, true, killed -> {});
+            Result result = FailoverBench.run(storages, directory, plan);
+            System.out.println(result.json());
+            if (!result.holds()) {
+                throw new IllegalStateException("a guarantee was violated: " + result.violations());
+            }
         }
     }
 }

@@ -1,28 +1,24 @@
 package org.pdtoolkit.tests.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import org.pdtoolkit.tests.bench.report.Samples;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.ClusterSpec;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * The program of {@code scripts/bench/failover --pd-server}: kills the leaders of pd-node, of
- * pd-server, and of pd-server with its shortest timeouts, in turns. Also times the return of a
- * member that restores the quorum.
- *
- * <p>Arguments: pd-node, pd-server, a directory, the first of six ports, and a number of transfers
- * to measure instead, or 0.
- */
-public final class FailoverComparison {
-    private static final int ROUNDS = 2;
+/** Kills the leaders of each system in turns, and times the return of a member. */
+@Command(
+        name = "failover",
+        description = {
+            "Seconds without timestamps after kill -9 of the leader, and until a quorum is back.",
+            "The system 'tuned' is pd-server with its shortest timeouts."
+        })
+final class FailoverComparison extends Comparison {
     private static final int KILLS = 3;
     private static final int RETURNS = 2;
 
@@ -39,32 +35,31 @@ public final class FailoverComparison {
     private static final String TUNED =
             "lease = 1\ntick-interval = \"1ms\"\nelection-interval = \"5ms\"\n";
 
-    private FailoverComparison() {}
+    @Option(names = "--rounds", description = "Clusters of each system, with three kills each.")
+    private int rounds = 2;
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        int transfers = Integer.parseInt(arguments[4]);
-        List<String> systems =
-                transfers > 0 ? List.of("ours", "theirs") : List.of("ours", "theirs", "tuned");
-        for (int round = 0; round < (transfers > 0 ? 1 : ROUNDS); round++) {
+    @Option(
+            names = "--transfers",
+            description = "Instead transfers the leader this often; pd-server's at most six times.")
+    private int transfers;
+
+    @Override
+    void run() throws IOException, InterruptedException {
+        List<String> systems = new ArrayList<>(systems());
+        if (transfers == 0 && systems.contains(THEIRS)) {
+            systems.add("tuned");
+        }
+        for (int round = 0; round < (transfers > 0 ? 1 : rounds); round++) {
             for (String system : systems) {
-                Path directory = Files.createDirectories(Path.of(arguments[2], system + round));
-                Path config =
-                        Files.writeString(
-                                directory.resolve("pd.toml"), system.equals("tuned") ? TUNED : "");
-                Path program = Path.of(arguments[system.equals("ours") ? 0 : 1]);
-                ClusterSpec spec =
-                        ClusterSpec.of(3, directory)
-                                .program(program.toString(), "--config=" + config)
-                                .firstPort(Integer.parseInt(arguments[3]));
-                try (ProcessCluster cluster = new ProcessCluster(spec)) {
-                    cluster.start();
+                boolean tuned = system.equals("tuned");
+                try (ProcessCluster cluster = start(system, 3, tuned ? TUNED : "")) {
                     measure(
                             system,
                             cluster,
-                            system.equals("ours")
+                            system.equals(OURS)
                                     ? transfers
                                     : Math.min(transfers, PD_TRANSFERS_MAX));
-                    for (int i = 0; transfers == 0 && i < RETURNS && !system.equals("tuned"); i++) {
+                    for (int i = 0; transfers == 0 && i < RETURNS && !tuned; i++) {
                         restoreQuorum(system, cluster);
                     }
                 }
@@ -73,8 +68,7 @@ public final class FailoverComparison {
     }
 
     /** Kills both followers, and times one's start until the first timestamp. */
-    private static void restoreQuorum(String system, ProcessCluster cluster)
-            throws InterruptedException {
+    private void restoreQuorum(String system, ProcessCluster cluster) throws InterruptedException {
         String leader = cluster.awaitLeader();
         List<NodeProcess> followers =
                 cluster.nodes().stream().filter(node -> !node.name().equals(leader)).toList();
@@ -84,9 +78,7 @@ public final class FailoverComparison {
             long from = System.nanoTime();
             followers.get(0).start();
             TsoClient.awaitMore(List.of(client), 1, Await.LIMIT);
-            double seconds = (System.nanoTime() - from) / 1e9;
-            System.out.printf(Locale.ROOT, "%s: quorum restored in %.2f s%n", system, seconds);
-            Samples.report("quorum", system, seconds);
+            record("quorum", system, Timing.millisSince(from) / 1_000);
         }
         followers.get(1).start();
         String url = cluster.clientUrl(followers.get(1).name());
@@ -95,7 +87,7 @@ public final class FailoverComparison {
                 () -> cluster.endpoints().members(url).filter(m -> m.hasLeader()).isPresent());
     }
 
-    private static void measure(String system, ProcessCluster cluster, int transfers) {
+    private void measure(String system, ProcessCluster cluster, int transfers) {
         FailoverBench.Result result =
                 FailoverBench.run(
                         cluster,
@@ -113,7 +105,7 @@ public final class FailoverComparison {
             throw new IllegalStateException(system + " broke a guarantee: " + result.violations());
         }
         for (double millis : result.killGapMillis()) {
-            Samples.report("failover", system, millis / 1_000);
+            record("failover", system, millis / 1_000);
         }
     }
 }

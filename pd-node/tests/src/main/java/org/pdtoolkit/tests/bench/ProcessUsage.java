@@ -5,10 +5,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.pdtoolkit.tests.process.NodeProcess;
 
 /** The CPU time and memory of a running process. */
 final class ProcessUsage {
     private ProcessUsage() {}
+
+    static ProcessHandle of(NodeProcess node) {
+        return ProcessHandle.of(node.pid())
+                .orElseThrow(() -> new IllegalStateException(node.name() + " has exited"));
+    }
 
     /** Returns the CPU seconds since the start of the process. */
     static double cpu(ProcessHandle process) {

@@ -143,7 +143,7 @@ public final class RegionLoader {
     }
 
     /** Like {@link #startKey}, but the first region of each later table starts at its prefix. */
-    private ByteString boundary(int index) {
+    ByteString boundary(int index) {
         if (index < regionsPerTable) {
             return startKey(index);
         }
@@ -257,7 +257,7 @@ public final class RegionLoader {
         return Peer.newBuilder().setId(id(index) + 1 + zone).setStoreId(1L + store).build();
     }
 
-    private static Store store(int index) {
+    static Store store(int index) {
         return Store.newBuilder()
                 .setId(1L + index)
                 .setAddress("mock://store-" + index)

@@ -7,17 +7,25 @@ import static org.pdtoolkit.tests.bench.ScaleClient.rule;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.ClusterSpec;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Measures how a member's CPU time and live heap grow when it holds ten times as many placement
- * rules, label rules, keyspaces or stores. Run by {@code scripts/bench/scale}.
+ * rules, label rules, keyspaces or stores.
  */
-public final class ScaleBench {
+@Command(
+        name = "scale",
+        description = {
+            "A member's CPU time and heap with ten times the rules, keyspaces or stores.",
+            "The columns are the CPU time to add all items and to add one, the live heap above that of an empty"
+                    + " member, and the CPU time of a restart. The member has only the C1 compiler."
+        })
+final class ScaleBench extends Benchmark {
     private static final int FACTOR = 10;
 
     /**
@@ -90,38 +98,38 @@ public final class ScaleBench {
     private static final List<String> COLUMNS =
             List.of("add_cpu_s", "one_more_cpu_ms", "heap_mib", "restart_cpu_s");
 
-    private ScaleBench() {}
+    @Option(
+            names = "--count",
+            description = "The smaller number of rules, label rules and keyspaces.")
+    private int items = 10_000;
 
-    /**
-     * Runs the benchmark. Arguments: a directory, the smaller rule count, the smaller store count,
-     * and the kinds to measure.
-     */
-    public static void main(String[] arguments) throws IOException {
-        List<String> json = new ArrayList<>();
+    @Option(names = "--stores", description = "The smaller number of stores.")
+    private int stores = 100;
+
+    @Option(names = "--kinds", split = ",", description = "The items to measure.")
+    private List<Kind> kinds = List.of(Kind.values());
+
+    @Override
+    void run() throws IOException {
         System.out.printf("%-10s %9s", "kind", "count");
         COLUMNS.forEach(column -> System.out.printf(" %16s", column));
         System.out.println();
-        for (String name : arguments[3].split(",", -1)) {
-            Kind kind = Kind.valueOf(name.toUpperCase(Locale.ROOT));
-            int count = Integer.parseInt(arguments[kind == Kind.STORES ? 2 : 1]);
-            Path directory = Path.of(arguments[0], name);
+        for (Kind kind : kinds) {
+            String name = kind.name().toLowerCase(Locale.ROOT);
+            int count = kind == Kind.STORES ? stores : items;
             int sample = Math.max(1, count / SAMPLE_SHARE);
-            Cost small = measure(kind, count, sample, directory.resolve("small"));
+            Cost small = measure(kind, count, sample, directory.resolve(name + "-small"));
             print(name, Integer.toString(small.count), small.values());
-            Cost large = measure(kind, FACTOR * count, sample, directory.resolve("large"));
+            Cost large = measure(kind, FACTOR * count, sample, directory.resolve(name + "-large"));
             print(name, Integer.toString(large.count), large.values());
             double[] ratios = large.values();
-            List<String> fields = new ArrayList<>();
             for (int i = 0; i < ratios.length; i++) {
                 ratios[i] /= small.values()[i];
-                fields.add(String.format(Locale.ROOT, "\"%s\":%.2f", COLUMNS.get(i), ratios[i]));
             }
             print(name, "ratio", ratios);
             double log = Math.log(large.count) / Math.log(small.count);
             print(name, "n log n", new double[] {FACTOR * log, log, FACTOR * log, FACTOR * log});
-            json.add("\"" + name + "\":{" + String.join(",", fields) + "}");
         }
-        System.out.println("{" + String.join(",", json) + "}");
     }
 
     private static void print(String kind, String count, double[] values) {
@@ -169,8 +177,7 @@ public final class ScaleBench {
     }
 
     private static double cpuSeconds(ProcessCluster cluster) {
-        ProcessHandle process = ProcessHandle.of(cluster.nodes().get(0).pid()).orElseThrow();
-        return process.info().totalCpuDuration().orElseThrow().toMillis() / 1_000.0;
+        return ProcessUsage.cpu(ProcessUsage.of(cluster.nodes().getFirst()));
     }
 
     /** Returns the member's live heap after a full GC, in MiB. */

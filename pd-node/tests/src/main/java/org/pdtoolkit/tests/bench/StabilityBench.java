@@ -5,57 +5,101 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.StringJoiner;
-import java.util.stream.Stream;
 import org.pdtoolkit.tests.process.StallingDisk;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * Runs pd-node and PD side by side under the same faults, and counts their leader changes and their
- * seconds without timestamps. Every case starts new clusters. Run by {@code
- * scripts/bench/stability}.
- */
-public final class StabilityBench {
-    private static final List<String> SIDES = List.of("ours", "theirs");
+/** Runs the servers side by side under the same faults. Every case starts new clusters. */
+@Command(
+        name = "stability",
+        description = {
+            "Leader changes and seconds without timestamps under faults, in about ten minutes.",
+            "  cpu-N     N busy processes compete with the servers and the clients",
+            "  fsync-MS  the disk stalls for MS/10 to MS ms, again and again (needs root)",
+            "  pause-MS  the leader is stopped for MS ms, about every 5 s",
+            "  rtt-MS    round trips between members take MS/4 to MS ms; 1%% of segments are lost",
+            "  delay-MS  the same, with MS/4 to MS ms in each direction",
+            "A leader change is any new term. Two clients request a timestamp every 8 ms, and each period"
+                    + " of over 250 ms in which neither gets one counts in full."
+        })
+final class StabilityBench extends Comparison {
+    @Option(names = "--cases", split = ",", description = "The faults.")
+    private List<String> cases =
+            List.of(
+                    "cpu-40",
+                    "fsync-2000",
+                    "pause-500",
+                    "pause-1500",
+                    "pause-2500",
+                    "pause-6000",
+                    "rtt-200",
+                    "delay-200");
 
-    /** The results of one case, in the order of {@link #SIDES}. */
-    private record Row(StabilityCase fault, int members, List<StabilitySide.Result> results) {}
+    @Option(
+            names = "--members",
+            split = ",",
+            description = "Cluster sizes; rtt and delay need several members.")
+    private List<Integer> sizes = List.of(1, 3);
 
-    private final Path directory;
-    private final Duration length;
-    private final long seed;
-    private final List<Path> programs;
+    @Option(names = "--seconds", description = "Duration of each case.")
+    private int seconds = 30;
+
+    @Option(names = "--seed", description = "The seed of the faults.")
+    private int seed = 1;
+
     private volatile StallingDisk disk;
 
-    private StabilityBench(Path directory, Duration length, long seed, List<Path> programs) {
-        this.directory = directory;
-        this.length = length;
-        this.seed = seed;
-        this.programs = programs;
+    @Override
+    void run() throws IOException, InterruptedException {
+        List<StabilityCase> faults = new ArrayList<>();
+        try {
+            cases.forEach(name -> faults.add(StabilityCase.parse(name)));
+        } catch (IllegalArgumentException e) {
+            require(false, e.getMessage());
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(this::abort));
+        for (int members : sizes) {
+            for (StabilityCase fault : faults) {
+                if (members > 1 || !fault.affectsLinks()) {
+                    run(fault, members);
+                }
+            }
+        }
     }
 
-    private Row run(StabilityCase fault, int members) throws IOException, InterruptedException {
-        Path logs = directory.resolve(fault.name() + "x" + members);
+    private void run(StabilityCase fault, int members) throws IOException, InterruptedException {
+        String name = fault.name() + "x" + members;
+        Path logs = directory.resolve(name);
+        List<String> systems = systems();
         List<StabilitySide> sides = new ArrayList<>();
         try {
             disk = fault.kind() == StabilityCase.Kind.FSYNC ? StallingDisk.create(logs) : null;
             Path data = disk == null ? logs : disk.root();
-            for (int i = 0; i < programs.size(); i++) {
-                String name = SIDES.get(i);
+            for (String system : systems) {
                 sides.add(
                         new StabilitySide(
-                                programs.get(i),
+                                Path.of(server(system)),
                                 members,
-                                data.resolve(name),
-                                logs.resolve(name),
+                                data.resolve(system),
+                                logs.resolve(system),
                                 fault.affectsLinks(),
                                 seed));
             }
             sides.forEach(StabilitySide::start);
             sides.forEach(StabilitySide::awaitTimestamps);
             sides.forEach(StabilitySide::beginMeasuring);
-            fault.inject(sides, disk, length, seed);
-            return new Row(fault, members, sides.stream().map(StabilitySide::finish).toList());
+            fault.inject(sides, disk, Duration.ofSeconds(seconds), seed);
+            for (int i = 0; i < sides.size(); i++) {
+                StabilitySide.Result result = sides.get(i).finish();
+                record(name + " leader changes", systems.get(i), result.leaderChanges());
+                record(
+                        name + " seconds without timestamps",
+                        systems.get(i),
+                        result.outageSeconds());
+                if (!result.violations().isEmpty()) {
+                    throw new IllegalStateException(systems.get(i) + ": " + result.violations());
+                }
+            }
         } finally {
             sides.forEach(StabilitySide::close);
             removeDisk();
@@ -69,111 +113,9 @@ public final class StabilityBench {
         }
     }
 
-    /** Cleans up after Ctrl-C. A paused server would not react to the signal. */
+    /** Cleans up after Ctrl-C. The servers must exit before their disk is removed. */
     private void abort() {
-        ProcessHandle.current()
-                .children()
-                .filter(child -> !StallingDisk.isStall(child))
-                .forEach(ProcessHandle::destroyForcibly);
+        Programs.killAll();
         removeDisk();
-    }
-
-    private static String line(Row row) {
-        StringJoiner changes = new StringJoiner(" / ");
-        StringJoiner seconds = new StringJoiner(" / ");
-        for (StabilitySide.Result result : row.results()) {
-            changes.add(Integer.toString(result.leaderChanges()));
-            seconds.add(String.format(Locale.ROOT, "%.1f", result.outageSeconds()));
-        }
-        return line(row.fault().name(), Integer.toString(row.members()), changes, seconds);
-    }
-
-    private static String line(Object... columns) {
-        return String.format(Locale.ROOT, "%-12s %-8s %-16s %s", columns);
-    }
-
-    private static String json(Row row) {
-        StringJoiner fields = new StringJoiner(",", "{", "}");
-        fields.add("\"case\":\"" + row.fault().name() + "\",\"members\":" + row.members());
-        for (int i = 0; i < row.results().size(); i++) {
-            StabilitySide.Result result = row.results().get(i);
-            fields.add(
-                    String.format(
-                            Locale.ROOT,
-                            "\"%s\":{\"leader_changes\":%d,\"seconds_without_timestamps\":%.2f,"
-                                    + "\"violations\":%d}",
-                            SIDES.get(i),
-                            result.leaderChanges(),
-                            result.outageSeconds(),
-                            result.violations().size()));
-        }
-        return fields.toString();
-    }
-
-    /** Runs all cases and prints the results. Returns whether all timestamps were in order. */
-    private boolean runAll(List<StabilityCase> faults, List<Integer> sizes)
-            throws IOException, InterruptedException {
-        List<Row> rows = new ArrayList<>();
-        for (int members : sizes) {
-            for (StabilityCase fault : faults) {
-                if (members > 1 || !fault.affectsLinks()) {
-                    System.err.println("bench: " + fault.name() + ", members: " + members);
-                    rows.add(run(fault, members));
-                    System.err.println("bench:   " + line(rows.getLast()));
-                }
-            }
-        }
-        System.out.println(programs.size() == 1 ? "pd-node" : "pd-node / PD");
-        System.out.println(line("CASE", "MEMBERS", "LEADER CHANGES", "SECONDS WITHOUT TIMESTAMPS"));
-        rows.forEach(row -> System.out.println(line(row)));
-        List<String> violations =
-                rows.stream()
-                        .flatMap(row -> row.results().stream())
-                        .flatMap(result -> result.violations().stream())
-                        .toList();
-        violations.forEach(System.err::println);
-        System.out.printf(
-                Locale.ROOT,
-                "{\"java\":%d,\"seconds\":%d,\"seed\":%d,\"cases\":[%s]}%n",
-                Runtime.version().feature(),
-                length.toSeconds(),
-                seed,
-                String.join(",", rows.stream().map(StabilityBench::json).toList()));
-        return violations.isEmpty();
-    }
-
-    /**
-     * Prints a table and one JSON line. Exits with code 1 if timestamps were repeated or out of
-     * order or a case could not run, and with code 2 for an invalid case.
-     *
-     * <p>Arguments: an empty directory, the cases, the cluster sizes, the seconds per case, the
-     * seed, the pd-node program, and optionally the pd-server program.
-     */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        List<StabilityCase> faults;
-        try {
-            faults = Stream.of(arguments[1].split(",")).map(StabilityCase::parse).toList();
-        } catch (IllegalArgumentException e) {
-            System.err.println("scripts/bench/stability: " + e.getMessage() + "; see --help");
-            System.exit(2);
-            return;
-        }
-        StabilityBench bench =
-                new StabilityBench(
-                        Path.of(arguments[0]),
-                        Duration.ofSeconds(Long.parseLong(arguments[3])),
-                        Long.parseLong(arguments[4]),
-                        Stream.of(arguments).skip(5).map(Path::of).toList());
-        Runtime.getRuntime().addShutdownHook(new Thread(bench::abort));
-        List<Integer> sizes = Stream.of(arguments[2].split(",")).map(Integer::valueOf).toList();
-        try {
-            System.exit(bench.runAll(faults, sizes) ? 0 : 1);
-        } catch (UnsupportedOperationException e) {
-            System.err.println("bench: " + e.getMessage() + "; leave out fsync with --cases");
-            System.exit(1);
-        } catch (RuntimeException e) {
-            System.err.println("bench: " + e);
-            System.exit(1);
-        }
     }
 }

@@ -1,42 +1,37 @@
 package org.pdtoolkit.tests.bench;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.StringJoiner;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.pdtoolkit.tests.bench.report.Samples;
+import org.pdtoolkit.tests.bench.report.Statistics;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
-import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.ClusterSpec;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * The program of {@code scripts/bench/load --loads steady}: measures a cluster of one system while
- * every region sends a heartbeat a minute.
- *
- * <p>Arguments are NAME=VALUE: system, program, pdctl, dir, port, members, regions, stores, rate,
- * warm-up, seconds, rounds, restarts and steps.
- */
-public final class SteadyBench {
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+/** Measures one system at a time, because an idle server still checks its regions. */
+@Command(
+        name = "steady",
+        description = {
+            "500 timestamps a second on a fixed schedule, while each region sends a heartbeat a minute."
+        })
+final class SteadyBench extends Comparison {
+    private static final String OUR_STEPS =
+            "heap|doctor|top|ok-to-stop|region-list|failover|transfer|rolling-restart|join";
+    private static final String COMMON_STEPS = "drain|scale-out|lost-store";
+    private static final Duration PATIENCE = Timing.PATIENCE;
     private static final int POLL_MILLIS = 250;
     private static final int DOWN_SECONDS = 30;
 
@@ -52,12 +47,46 @@ public final class SteadyBench {
     private static final Pattern SAMPLE =
             Pattern.compile("(?m)^(pd_region_cache_regions|jvm_gc_pause_seconds_\\S+) (\\S+)$");
 
-    private final Map<String, String> options;
-    private final ProcessCluster cluster;
-    private final StringJoiner json = new StringJoiner(",", "{", "}");
+    @Option(names = "--regions", description = "Regions.")
+    private int regions = 100_000;
+
+    @Option(names = "--stores", description = "Stores, at least 3.")
+    private int stores = 50;
+
+    @Option(names = "--members", description = "Members.")
+    private int members = 1;
+
+    @Option(names = "--rate", description = "The most region heartbeats a second.")
+    private int rateMax = 1_000_000;
+
+    @Option(names = "--warm-up", description = "Seconds of load before the first round.")
+    private int warmUp = 20;
+
+    @Option(
+            names = "--seconds",
+            description = "Duration of a round, and of a step that moves peers.")
+    private int seconds = 60;
+
+    @Option(names = "--rounds", description = "Rounds.")
+    private int rounds = 1;
+
+    @Option(names = "--restarts", description = "Times to kill and start all members at the end.")
+    private int restarts;
+
+    @Option(
+            names = "--steps",
+            split = ",",
+            description = {
+                "Further measurements under the load: " + COMMON_STEPS + ".",
+                "Only on pd-node: " + OUR_STEPS + "; the last four need three members."
+            })
+    private List<String> steps = List.of();
+
+    private String system;
+    private ProcessCluster cluster;
 
     /** Connections on which no region heartbeats are ahead of a call. */
-    private final PdEndpoints clients;
+    private PdEndpoints clients;
 
     private RegionLoader loader;
 
@@ -65,71 +94,45 @@ public final class SteadyBench {
         void run() throws Exception;
     }
 
-    private SteadyBench(Map<String, String> options, ProcessCluster cluster) {
-        this.options = options;
-        this.cluster = cluster;
-        clients = new PdEndpoints(cluster.clientUrls());
-    }
-
-    public static void main(String[] arguments) throws Exception {
-        Map<String, String> options = new HashMap<>();
-        for (String argument : arguments) {
-            String[] pair = argument.split("=", 2);
-            options.put(pair[0], pair[1]);
-        }
-        Path directory = Path.of(options.get("dir"));
-        ClusterSpec spec =
-                ClusterSpec.of(Integer.parseInt(options.get("members")), directory)
-                        .program(options.get("program"))
-                        .firstPort(Integer.parseInt(options.get("port")));
-        try (ProcessCluster cluster = new ProcessCluster(spec)) {
-            cluster.nodes().forEach(node -> node.with(heapSettings()));
-            SteadyBench bench = new SteadyBench(options, cluster);
-            try {
-                bench.run();
-            } finally {
-                bench.clients.close();
+    @Override
+    void run() throws Exception {
+        require(stores >= 3 && stores <= regions, "--stores takes 3 to " + regions);
+        steps.forEach(step ->
+                require(
+                        step.matches(OUR_STEPS + "|" + COMMON_STEPS),
+                        "unknown step '" + step + "'"));
+        for (String each : systems()) {
+            try (ProcessCluster started = start(each, members, "");
+                    PdEndpoints connections = new PdEndpoints(started.clientUrls())) {
+                system = each;
+                cluster = started;
+                clients = connections;
+                loader = null;
+                measureSystem();
             }
-            System.out.println("{\"" + options.get("system") + "\":" + bench.json + "}");
         }
     }
 
-    private static Map<String, String> heapSettings() {
-        Map<String, String> settings = new HashMap<>(System.getenv());
-        settings.keySet().retainAll(Set.of("PD_NODE_HEAP", "PD_NODE_JAVA_OPTS"));
-        return settings;
-    }
-
-    private int number(String option) {
-        return Integer.parseInt(options.get(option));
-    }
-
-    private void run() throws Exception {
-        cluster.start();
+    private void measureSystem() throws Exception {
         cluster.awaitLeader(PATIENCE);
-        if (number("restarts") > 0) {
+        if (restarts > 0) {
             restartAll("empty_");
         }
-        System.err.printf(
-                "bench: sending %d regions to %s%n", number("regions"), options.get("system"));
-        loader =
-                RegionLoader.fill(
-                        cluster.endpoints().channel(leaderUrl()),
-                        number("regions"),
-                        number("stores"));
-        double rate = Math.min(number("rate"), loader.regions() / 60.0);
+        say("sending %d regions to %s", regions, system);
+        loader = RegionLoader.fill(cluster.endpoints().channel(leaderUrl()), regions, stores);
+        double rate = Math.min(rateMax, regions / 60.0);
         try (SteadyHeartbeats heartbeats =
                 new SteadyHeartbeats(cluster.endpoints(), clients, loader, rate)) {
-            ScheduledTimestamps.measure(leaderUrl(), loader.header(), number("warm-up"));
-            for (int round = 0; round < number("rounds"); round++) {
-                latency("", heartbeats, number("seconds"));
+            ScheduledTimestamps.measure(leaderUrl(), loader.header(), warmUp);
+            for (int round = 0; round < rounds; round++) {
+                latency("", heartbeats);
             }
-            for (String step : options.get("steps").split(",", -1)) {
-                if (!step.isEmpty()) {
+            for (String step : steps) {
+                if (system.equals(OURS) || step.matches(COMMON_STEPS)) {
                     step(step, heartbeats);
                 }
             }
-            for (int round = 0; round < number("restarts"); round++) {
+            for (int round = 0; round < restarts; round++) {
                 restartAll("");
             }
         }
@@ -175,20 +178,20 @@ public final class SteadyBench {
         return cluster.clientUrl(leader().name());
     }
 
-    private void latency(String prefix, SteadyHeartbeats heartbeats, int seconds) throws Exception {
+    private void latency(String prefix, SteadyHeartbeats heartbeats) throws Exception {
         String url = leaderUrl();
-        ProcessHandle process = ProcessHandle.of(leader().pid()).orElseThrow();
-        boolean ours = options.get("system").equals("ours");
+        ProcessHandle process = ProcessUsage.of(leader());
+        boolean ours = system.equals(OURS);
         Map<String, Double> before = ours ? metrics(url) : Map.of();
         double cpu = ProcessUsage.cpu(process);
         long sent = heartbeats.sent();
         List<Double> millis = ScheduledTimestamps.measure(url, loader.header(), seconds);
         print(prefix + "cores", (ProcessUsage.cpu(process) - cpu) / seconds);
         print(prefix + "heartbeats_a_second", (double) (heartbeats.sent() - sent) / seconds);
-        print(prefix + "p50_ms", Timing.quantile(millis, 0.5));
-        print(prefix + "p99_ms", Timing.quantile(millis, 0.99));
-        print(prefix + "p999_ms", Timing.quantile(millis, 0.999));
-        print(prefix + "max_ms", Timing.quantile(millis, 1));
+        print(prefix + "p50_ms", Statistics.quantile(millis, 0.5));
+        print(prefix + "p99_ms", Statistics.quantile(millis, 0.99));
+        print(prefix + "p999_ms", Statistics.quantile(millis, 0.999));
+        print(prefix + "max_ms", Statistics.quantile(millis, 1));
         print(prefix + "resident_mib", (double) ProcessUsage.residentMib(process));
         if (ours) {
             Map<String, Double> added = metrics(url);
@@ -213,10 +216,10 @@ public final class SteadyBench {
             TsoClient.awaitMore(List.of(client), 1, PATIENCE);
             print(prefix + "first_timestamp_seconds", Timing.millisSince(from) / 1_000);
             if (loader != null) {
-                poll(
+                Timing.poll(
                         "all routes",
                         () ->
-                                get(leaderUrl() + "/pd/api/v1/regions/count")
+                                Programs.get(leaderUrl() + "/pd/api/v1/regions/count")
                                         .matches(
                                                 "(?s).*\"count\": *" + loader.regions() + "\\D.*"));
                 print("all_routes_seconds", Timing.millisSince(from) / 1_000);
@@ -235,7 +238,7 @@ public final class SteadyBench {
     /** Joins a member, waits until it has all regions, and removes it again. */
     private void join() throws Exception {
         try (NodeProcess joiner = cluster.add("joiner", "--join=" + leaderUrl())) {
-            joiner.with(heapSettings()).start();
+            joiner.with(nodeVariables()).start();
             awaitRegions(cluster.clientUrl("joiner"));
             pdctl("member delete name joiner");
         }
@@ -248,7 +251,7 @@ public final class SteadyBench {
         String url = leaderUrl();
         measure(
                 "region_list",
-                options.get("pdctl"),
+                Programs.PDCTL,
                 "-u",
                 url,
                 "region",
@@ -310,7 +313,7 @@ public final class SteadyBench {
         Timing.sleep(1_000L * DOWN_SECONDS - RegionLoader.STORE_HEARTBEAT_MILLIS);
         LongSupplier replaced = () -> heartbeats.peersRemoved(id -> id == LOST_STORE);
         long balanced = replaced.getAsLong();
-        poll("a repair", () -> replaced.getAsLong() > balanced);
+        Timing.poll("a repair", () -> replaced.getAsLong() > balanced);
         print("first_repair_seconds_after_down", Timing.millisSince(from) / 1_000 - DOWN_SECONDS);
         moves("repair_", heartbeats, replaced);
         print("repairs_started", (double) (replaced.getAsLong() - balanced));
@@ -339,7 +342,7 @@ public final class SteadyBench {
         long from = System.nanoTime();
         long wanted = moved.getAsLong();
         long all = heartbeats.peersAdded(id -> true);
-        latency(prefix, heartbeats, number("seconds"));
+        latency(prefix, heartbeats);
         wanted = moved.getAsLong() - wanted;
         all = heartbeats.peersAdded(id -> true) - all;
         double minutes = Timing.millisSince(from) / 60_000;
@@ -373,13 +376,13 @@ public final class SteadyBench {
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                options.get("pdctl"),
+                                Programs.PDCTL,
                                 "-u",
                                 String.join(",", cluster.clientUrls()),
                                 "-o",
                                 "table"));
         command.addAll(List.of(words.split(" ", -1)));
-        Path output = Path.of(options.get("dir"), "pdctl-" + words.split(" ", 2)[0] + ".log");
+        Path output = directory.resolve("pdctl-" + words.split(" ", 2)[0] + ".log");
         int code =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
@@ -392,44 +395,22 @@ public final class SteadyBench {
     }
 
     private void awaitRegions(String url) throws Exception {
-        poll(
+        Timing.poll(
                 "all regions at " + url,
                 () ->
                         metrics(url).getOrDefault("pd_region_cache_regions", 0.0)
                                 >= loader.regions());
     }
 
-    private static void poll(String what, Callable<Boolean> condition) {
-        Await.until(
-                what,
-                PATIENCE,
-                () -> {
-                    Timing.sleep(POLL_MILLIS);
-                    return condition.call();
-                });
-    }
-
     private static Map<String, Double> metrics(String url) {
         Map<String, Double> values = new HashMap<>();
-        SAMPLE.matcher(get(url + "/metrics"))
+        SAMPLE.matcher(Programs.get(url + "/metrics"))
                 .results()
                 .forEach(line -> values.put(line.group(1), Double.valueOf(line.group(2))));
         return values;
     }
 
-    /** Returns the body of a successful response, or an empty string. */
-    private static String get(String url) {
-        try (InputStream body = URI.create(url).toURL().openStream()) {
-            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return "";
-        }
-    }
-
     private void print(String name, double value) {
-        String system = options.get("system");
-        System.out.printf(Locale.ROOT, "%-7s %-32s %10.2f%n", system, name, value);
-        json.add(String.format(Locale.ROOT, "\"%s\":%.2f", name, value));
-        Samples.report("steady " + number("regions") + " " + name, system, value);
+        record("steady " + regions + " " + name, system, value);
     }
 }

@@ -1,26 +1,33 @@
 package org.pdtoolkit.tests.bench;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
+import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.tests.support.Await;
 
-/** Waits, elapsed times and their quantiles, for the benchmarks. */
+/** Waits and elapsed times, for the benchmarks. */
 final class Timing {
+    static final Duration PATIENCE = Duration.ofMinutes(15);
+
     private Timing() {}
 
-    static Void sleep(long millis) throws InterruptedException {
+    /** Waits for a condition, and leaves the CPU to the servers meanwhile. */
+    static void poll(String what, Callable<Boolean> condition) {
+        Await.until(
+                what,
+                PATIENCE,
+                () -> {
+                    boolean holds = condition.call();
+                    sleep(holds ? 0 : 250);
+                    return holds;
+                });
+    }
+
+    static void sleep(long millis) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(millis);
-        return null;
     }
 
     static double millisSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e6;
-    }
-
-    static double quantile(List<Double> values, double share) {
-        List<Double> sorted = new ArrayList<>(values);
-        Collections.sort(sorted);
-        return sorted.isEmpty() ? 0 : sorted.get((int) Math.round(share * (sorted.size() - 1)));
     }
 }

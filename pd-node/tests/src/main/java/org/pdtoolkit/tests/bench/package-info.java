@@ -1,2 +1,5 @@
-/** Benchmarks that print one JSON line each; run by the programs under {@code scripts/bench}. */
+/**
+ * The benchmarks of {@code scripts/bench/run}. Start with {@link org.pdtoolkit.tests.bench.Bench},
+ * which lists them.
+ */
 package org.pdtoolkit.tests.bench;

@@ -93,6 +93,31 @@ class ReportTest {
     }
 
     @Test
+    void aPartReplacesOnlyItsOwnSamplesAndNamesAnotherBuild() {
+        List<String> about = List.of("about\tpd-node\tv1");
+        Samples first =
+                new Samples(about)
+                        .with(
+                                "failover",
+                                about,
+                                List.of("failover\tours\t1", "failover\ttheirs\t8"))
+                        .with("cases", about, worstRatio(9));
+        Samples second = first.with("cases", List.of("about\tpd-node\tv2"), worstRatio(2));
+
+        String table = new Report(second).table();
+        assertTrue(table.contains("| s | 1.0 | 8.0 | 1 |"), table);
+        assertTrue(table.contains("the worst case | ratio | 2.0 | 1.0 | 1 |"), table);
+        assertTrue(table.contains("`cases` ran separately. Machine: unknown. pd-node: v2."), table);
+        assertEquals(
+                new Report(first).table(),
+                new Report(second.with("cases", about, worstRatio(9))).table());
+    }
+
+    private static List<String> worstRatio(int ratio) {
+        return List.of("cases worst\tours\t" + ratio, "cases worst\ttheirs\t1");
+    }
+
+    @Test
     void countsOfUnequalNumbersOfTrialsAreRefused() {
         assertThrows(
                 IllegalArgumentException.class,

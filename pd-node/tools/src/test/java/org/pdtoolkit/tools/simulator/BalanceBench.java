@@ -5,7 +5,7 @@ import java.util.Map;
 import org.pdtoolkit.tools.simulator.BalanceCases.Measure;
 import org.pdtoolkit.tools.simulator.BalanceTrial.Shape;
 
-/** Runs one of the {@link BalanceCases} for {@code scripts/bench/balance}. */
+/** Runs one of the {@link BalanceCases} for {@code scripts/bench/run balance}. */
 public final class BalanceBench {
     private BalanceBench() {}
 

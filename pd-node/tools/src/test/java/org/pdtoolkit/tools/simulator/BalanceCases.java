@@ -14,7 +14,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.tools.simulator.BalanceTrial.Shape;
 import org.pdtoolkit.wire.metapb.Peer;
 
-/** The cases of {@code scripts/bench/balance --quality}, each with its computed minimum. */
+/** The cases of {@code scripts/bench/run balance}, each with its computed minimum. */
 final class BalanceCases {
     static final String MOVED = "data moved";
     static final String LEFT = "data left to move";

@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Runs a {@link PlacementTrial} for each seed and server, for {@code scripts/bench/placement}. Each
- * trial has its own server process.
+ * Runs a {@link PlacementTrial} for each seed and server, for {@code scripts/bench/run placement}.
+ * Each trial has its own server process.
  */
 public final class PlacementBench {
     private static final long START_MILLIS = 180_000;

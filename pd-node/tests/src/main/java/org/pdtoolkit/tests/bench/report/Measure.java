@@ -82,12 +82,15 @@ record Measure(String key, String theirs, String label, String unit, double fact
                     cost("1_cpu_seconds", "CPU time to start one member", "s", 1),
                     cost("pdctl", "A short pdctl command, beside pd-ctl", "ms", 1),
                     cost("pdctl tls", "The short command under mutual TLS", "ms", 1),
+                    cost("pdctl shell", "The shell's start, beside pd-ctl -i", "ms", 1),
                     cost(
                             "reconnect p999_ms",
                             "Timestamp p99.9 while 1,000 TLS clients reconnect",
                             "ms",
                             1),
-                    cost("reconnect seconds", "Until those clients have reconnected", "s", 1));
+                    cost("reconnect seconds", "Until those clients have reconnected", "s", 1),
+                    cost("cases median", "Single calls and commands, the median case", "ratio", 1),
+                    cost("cases worst", "Single calls and commands, the worst case", "ratio", 1));
 
     boolean rate() {
         return kind == Kind.RATE;

@@ -1,7 +1,6 @@
 package org.pdtoolkit.tests.bench.report;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,16 +28,15 @@ public final class Report {
         }
     }
 
-    /** Reads benchmarks.tsv in a directory, and writes benchmarks.svg and BENCHMARKS.md there. */
-    public static void main(String[] arguments) throws IOException {
-        Path directory = Path.of(arguments[0]);
-        Report report =
-                new Report(new Samples(Files.readAllLines(directory.resolve("benchmarks.tsv"))));
-        Path page = directory.resolve("BENCHMARKS.md");
-        Files.writeString(page, report.insertInto(Files.readString(page)));
-        Files.writeString(directory.resolve("benchmarks.svg"), report.chart());
-        System.out.writeBytes(report.table().getBytes(StandardCharsets.UTF_8));
-        System.out.println("\nWrote " + page + " and benchmarks.svg.");
+    /**
+     * Writes the samples, the chart and the page. The page comes from the docs if it is missing.
+     */
+    public void write(Path docs, Path directory) throws IOException {
+        Path page = Files.createDirectories(directory).resolve("BENCHMARKS.md");
+        Path template = Files.exists(page) ? page : docs.resolve(page.getFileName());
+        Files.write(directory.resolve(Samples.FILE), samples.lines());
+        Files.writeString(page, insertInto(Files.readString(template)));
+        Files.writeString(directory.resolve("benchmarks.svg"), chart());
     }
 
     /** Returns a page with the table between its markers. */
@@ -55,7 +53,7 @@ public final class Report {
         return Chart.draw(rows);
     }
 
-    private String table() {
+    public String table() {
         StringBuilder text =
                 new StringBuilder(
                         "| Measure | Unit | pd-node | pd-server | Runs | pd-node is"
@@ -71,14 +69,7 @@ public final class Report {
                             row.isWorse() ? "**" + row.verdict() + "**" : row.verdict());
             text.append("| ").append(String.join(" | ", cells)).append(" |\n");
         }
-        text.append(
-                "\nMachine: "
-                        + samples.about("machine")
-                        + ". pd-node: "
-                        + samples.about("pd-node")
-                        + ". pd-server: "
-                        + samples.about("pd-server")
-                        + ".\n");
+        text.append("\n").append(samples.origin()).append("\n");
         if (!skipped.isEmpty()) {
             text.append("\nNot measured: ").append(String.join("; ", skipped)).append(".\n");
         }

@@ -10,12 +10,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The measurements of a report. Each line of their file has a measure, a system and a value, with
  * tabs between them. Lines of the measure {@code about} describe the machine and the programs.
  */
 public final class Samples {
+    public static final String FILE = "benchmarks.tsv";
+
+    private static final String PART = "about\tpart ";
+
+    private final List<String> lines;
     private final Map<List<String>, List<String>> values = new HashMap<>();
 
     /** The runs of one system, in ascending order. */
@@ -25,7 +32,7 @@ public final class Samples {
         }
 
         double median() {
-            return (sorted.get((count() - 1) / 2) + sorted.get(count() / 2)) / 2;
+            return Statistics.median(sorted);
         }
 
         double min() {
@@ -52,11 +59,52 @@ public final class Samples {
     }
 
     public Samples(List<String> lines) {
+        this.lines = List.copyOf(lines);
         for (String line : lines) {
             String[] fields = line.split("\t", 3);
             values.computeIfAbsent(List.of(fields[0], fields[1]), key -> new ArrayList<>())
                     .add(fields[2]);
         }
+    }
+
+    public static Samples read(Path directory) throws IOException {
+        return new Samples(Files.readAllLines(directory.resolve(FILE)));
+    }
+
+    /**
+     * Returns these samples, with those of a part in place of the earlier ones of its measures.
+     *
+     * @param about the lines that describe the part's run, which are noted if they differ
+     */
+    public Samples with(String part, List<String> about, List<String> added) {
+        Set<String> measures =
+                added.stream().map(line -> line.split("\t", 2)[0]).collect(Collectors.toSet());
+        List<String> all = new ArrayList<>(lines);
+        all.removeIf(line ->
+                measures.contains(line.split("\t", 2)[0]) || line.startsWith(PART + part + "\t"));
+        if (!lines.containsAll(about)) {
+            all.add(PART + part + "\t" + new Samples(about).origin());
+        }
+        all.addAll(added);
+        return new Samples(all);
+    }
+
+    List<String> lines() {
+        return lines;
+    }
+
+    /** Describes the machine and the servers, also of each part that ran with others. */
+    String origin() {
+        StringBuilder text =
+                new StringBuilder(
+                        "Machine: %s. pd-node: %s. pd-server: %s."
+                                .formatted(about("machine"), about("pd-node"), about("pd-server")));
+        lines.stream()
+                .filter(line -> line.startsWith(PART))
+                .map(line -> line.substring(PART.length()).split("\t", 2))
+                .forEach(part ->
+                        text.append("\n\nThe part `" + part[0] + "` ran separately. " + part[1]));
+        return text.toString();
     }
 
     /** Passes one measurement to {@code scripts/bench/report}, if that is running. */
@@ -76,7 +124,7 @@ public final class Samples {
         }
     }
 
-    String about(String subject) {
+    private String about(String subject) {
         return values.getOrDefault(List.of("about", subject), List.of("unknown")).get(0);
     }
 

@@ -2,6 +2,7 @@ package org.pdtoolkit.tests.bench.soak;
 
 import java.util.List;
 import java.util.Locale;
+import org.pdtoolkit.tests.bench.report.Statistics;
 
 /**
  * The judgement of one measure of one member.
@@ -62,15 +63,12 @@ record Trend(Verdict verdict, double growth, double max, double limit) {
     }
 
     private static double median(List<Sample> samples, boolean leader, Measure measure) {
-        double[] values =
+        List<Double> values =
                 samples.stream()
                         .filter(sample -> sample.leader() == leader)
-                        .mapToDouble(sample -> sample.values().get(measure))
-                        .sorted()
-                        .toArray();
-        return values.length < SAMPLES_MIN
-                ? Double.NaN
-                : (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
+                        .map(sample -> sample.values().get(measure))
+                        .toList();
+        return values.size() < SAMPLES_MIN ? Double.NaN : Statistics.median(values);
     }
 
     boolean isViolation() {

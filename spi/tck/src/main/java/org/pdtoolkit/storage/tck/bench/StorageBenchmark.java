@@ -16,7 +16,7 @@ import org.pdtoolkit.storage.support.Directories;
  * Compares storage backends on the class path with each other and with raw file I/O.
  *
  * <p>Usage: {@code StorageBenchmark DIRECTORY BACKENDS SECONDS KEYS MEBIBYTES JSON}. {@code
- * scripts/bench/storage} supplies the arguments.
+ * scripts/bench/run storage} supplies the arguments.
  */
 public final class StorageBenchmark {
     private StorageBenchmark() {}
