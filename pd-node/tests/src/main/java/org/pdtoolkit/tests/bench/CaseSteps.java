@@ -26,6 +26,7 @@ import org.pdtoolkit.wire.pdpb.ReportBucketsRequest;
 import org.pdtoolkit.wire.pdpb.ReportBucketsResponse;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.resource_manager.ResourceManagerGrpc;
+import org.pdtoolkit.wire.v3lockpb.LockGrpc;
 
 /** The data of the {@link Cases}, and the cases that take more than one expression. */
 final class CaseSteps {
@@ -34,10 +35,11 @@ final class CaseSteps {
 
     static final long LEASE = 1;
     static final String GROUP =
-            "group { name: 'g%d' mode: RUMode r_u_settings { r_u { settings { fill_rate: %d } } } }";
+            "group { name: 'g%d' mode: RUMode r_u_settings { r_u { settings {"
+                    + " fill_rate: 1%06d } } } }";
     static final String TOKENS =
             """
-            target_request_period_ms: 5000 client_unique_id: %d
+            target_request_period_ms: 5000 client_unique_id: 1
             requests { resource_group_name: 'g%d' ru_items { request_r_u { value: 10 } }
                        consumption_since_last_request { r_r_u: 10 } }
             """;
@@ -150,7 +152,7 @@ final class CaseSteps {
                 RuntimeException.class::isInstance);
         for (int i = 0; i < client.size; i++) {
             client.http("POST", "/pd/api/v2/keyspaces", "{\"name\":\"k" + i + "\"}");
-            client.rpc(ResourceManagerGrpc.getAddResourceGroupMethod(), GROUP, i, 100_000);
+            client.rpc(ResourceManagerGrpc.getAddResourceGroupMethod(), GROUP, i, 999_999);
             holdSafePoint(client, i);
         }
     }
@@ -176,6 +178,23 @@ final class CaseSteps {
             }
             client.send(KVGrpc.getTxnMethod(), txn.build());
         }
+    }
+
+    static boolean putAndDelete(CaseClient client, int run) throws Exception {
+        client.rpc(KVGrpc.getPutMethod(), "key: '/d/%d'", run);
+        return client.rpc(KVGrpc.getDeleteRangeMethod(), "key: '/d/%d'", run).getDeleted() == 1;
+    }
+
+    static boolean grantAndRevoke(CaseClient client, int run) throws Exception {
+        long id = LEASE + 1 + run;
+        return client.rpc(LeaseGrpc.getLeaseGrantMethod(), "ID: %d TTL: 60", id).getTTL() == 60
+                && client.rpc(LeaseGrpc.getLeaseRevokeMethod(), "ID: %d", id).hasHeader();
+    }
+
+    static boolean lockAndUnlock(CaseClient client, int run) throws Exception {
+        String request = "name: '/lock/%d' lease: %d";
+        ByteString key = client.rpc(LockGrpc.getLockMethod(), request, run, LEASE).getKey();
+        return !key.isEmpty() && client.rpc(LockGrpc.getUnlockMethod(), "key: %s", key).hasHeader();
     }
 
     static boolean putAndWatch(CaseClient client, int run) throws Exception {

@@ -5,9 +5,12 @@ import static org.pdtoolkit.tests.bench.CaseSteps.key;
 import static org.pdtoolkit.tests.bench.CaseSteps.region;
 import static org.pdtoolkit.tests.bench.CaseSteps.spread;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthGrpc;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
@@ -18,7 +21,6 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.resource_manager.ResourceManagerGrpc;
-import org.pdtoolkit.wire.v3lockpb.LockGrpc;
 
 /**
  * The table of the benchmark {@code cases}: the RPCs and routes that TiKV, TiDB and BR call
@@ -44,6 +46,10 @@ final class Cases {
     record Case(String name, Step step, boolean compared, int runsMax) {
         Case oursOnly() {
             return new Case(name, step, false, runsMax);
+        }
+
+        Case named(String other) {
+            return new Case(other, step, compared, runsMax);
         }
 
         Case atMost(int runs) {
@@ -254,21 +260,11 @@ final class Cases {
 
     private static List<Case> storeCalls() {
         return List.of(
-                call("GetMembers", (c, i) -> c.rpc(PDGrpc.getGetMembersMethod(), "").hasLeader()),
-                call(
-                        "GetClusterInfo",
-                        (c, i) ->
-                                c.rpc(PDGrpc.getGetClusterInfoMethod(), "").getServiceModesCount()
-                                        == 1),
-                call(
-                        "IsBootstrapped",
-                        (c, i) -> c.rpc(PDGrpc.getIsBootstrappedMethod(), "").getBootstrapped()),
-                call("AllocID", (c, i) -> c.rpc(PDGrpc.getAllocIDMethod(), "").getId() > 0),
-                call(
-                        "GetStore",
-                        (c, i) ->
-                                c.rpc(PDGrpc.getGetStoreMethod(), "store_id: %d", 1 + spread(c, i))
-                                        .hasStore()),
+                rpc(PDGrpc.getGetMembersMethod(), "", r -> r.hasLeader()),
+                rpc(PDGrpc.getGetClusterInfoMethod(), "", r -> r.getServiceModesCount() == 1),
+                rpc(PDGrpc.getIsBootstrappedMethod(), "", r -> r.getBootstrapped()),
+                rpc(PDGrpc.getAllocIDMethod(), "", r -> r.getId() > 0),
+                rpc(PDGrpc.getGetStoreMethod(), "store_id: 7", r -> r.getStore().getId() == 7),
                 call(
                         "GetAllStores",
                         (c, i) ->
@@ -290,30 +286,14 @@ final class Cases {
                                                 c.loader().storeHeartbeat(spread(c, i)))
                                         .getClusterVersion()
                                         .isEmpty()),
-                call(
-                        "ReportMinResolvedTS",
-                        (c, i) ->
-                                c.rpc(
-                                                PDGrpc.getReportMinResolvedTSMethod(),
-                                                "store_id: %d min_resolved_ts: %d",
-                                                1 + spread(c, i),
-                                                CaseSteps.now())
-                                        .hasHeader()),
-                call(
-                        "GetMinTS",
-                        (c, i) ->
-                                c.rpc(PDGrpc.getGetMinTSMethod(), "").getTimestamp().getPhysical()
-                                        > 0),
-                call(
-                        "GetExternalTimestamp",
-                        (c, i) -> c.rpc(PDGrpc.getGetExternalTimestampMethod(), "").hasHeader()),
-                call(
-                        "health check",
-                        (c, i) ->
-                                c.rpc(HealthGrpc.getCheckMethod(), "")
-                                        .getStatus()
-                                        .name()
-                                        .equals("SERVING")));
+                rpc(
+                        PDGrpc.getReportMinResolvedTSMethod(),
+                        "store_id: 7 min_resolved_ts: 1%2$09d",
+                        r -> r.hasHeader()),
+                rpc(PDGrpc.getGetMinTSMethod(), "", r -> r.getTimestamp().getPhysical() > 0),
+                rpc(PDGrpc.getGetExternalTimestampMethod(), "", r -> r.hasHeader()),
+                rpc(HealthGrpc.getCheckMethod(), "", r -> r.getStatus().name().equals("SERVING"))
+                        .named("Health Check"));
     }
 
     private static List<Case> storeRoutes() {
@@ -446,176 +426,88 @@ final class Cases {
      */
     private static List<Case> tenants() {
         return List.of(
-                call(
-                        "LoadKeyspace",
-                        (c, i) ->
-                                c.rpc(
-                                                KeyspaceGrpc.getLoadKeyspaceMethod(),
-                                                "name: 'k%d'",
-                                                spread(c, i))
-                                        .hasKeyspace()),
-                call(
-                        "GetAllKeyspaces, 10",
-                        (c, i) ->
-                                c.rpc(KeyspaceGrpc.getGetAllKeyspacesMethod(), "limit: 10")
-                                                .getKeyspacesCount()
-                                        == 10),
+                rpc(KeyspaceGrpc.getLoadKeyspaceMethod(), "name: 'k%d'", r -> r.hasKeyspace()),
+                rpc(
+                        KeyspaceGrpc.getGetAllKeyspacesMethod(),
+                        "limit: 10",
+                        r -> r.getKeyspacesCount() == 10),
                 get("/pd/api/v2/keyspaces?limit=100", has("\"k1\"")),
                 pdctl("keyspace list --limit 100", has("\"k1\"")),
-                call(
-                        "GetResourceGroup",
-                        (c, i) ->
-                                c.rpc(
-                                                ResourceManagerGrpc.getGetResourceGroupMethod(),
-                                                "resource_group_name: 'g%d'",
-                                                spread(c, i))
-                                        .hasGroup()),
+                rpc(
+                        ResourceManagerGrpc.getGetResourceGroupMethod(),
+                        "resource_group_name: 'g%d'",
+                        r -> r.hasGroup()),
                 call(
                         "ListResourceGroups",
                         (c, i) ->
                                 c.rpc(ResourceManagerGrpc.getListResourceGroupsMethod(), "")
                                                 .getGroupsCount()
                                         > c.size),
-                call(
-                        "AcquireTokenBuckets",
-                        (c, i) ->
-                                c.rpc(
-                                                        ResourceManagerGrpc
-                                                                .getAcquireTokenBucketsMethod(),
-                                                        CaseSteps.TOKENS,
-                                                        1 + i % 10,
-                                                        spread(c, i))
-                                                .getResponsesCount()
-                                        == 1),
-                call(
-                        "ModifyResourceGroup",
-                        (c, i) ->
-                                !c.rpc(
-                                                ResourceManagerGrpc.getModifyResourceGroupMethod(),
-                                                CaseSteps.GROUP,
-                                                spread(c, i),
-                                                100_001 + i)
-                                        .hasError()),
+                rpc(
+                        ResourceManagerGrpc.getAcquireTokenBucketsMethod(),
+                        CaseSteps.TOKENS,
+                        r -> r.getResponsesCount() == 1),
+                rpc(
+                        ResourceManagerGrpc.getModifyResourceGroupMethod(),
+                        CaseSteps.GROUP,
+                        r -> r.getBody().equals("Success!")),
                 pdctl("resource-manager config controller show", has("request-unit")),
-                call(
-                        "StoreGlobalConfig",
-                        (c, i) ->
-                                !c.rpc(
-                                                PDGrpc.getStoreGlobalConfigMethod(),
-                                                "changes { name: 'source_id' value: '%d' }",
-                                                i)
-                                        .hasError()),
-                call(
-                        "LoadGlobalConfig",
-                        (c, i) ->
-                                c.rpc(PDGrpc.getLoadGlobalConfigMethod(), "names: 'source_id'")
-                                                .getItemsCount()
-                                        == 1),
-                call(
-                        "MetaStorage Get",
-                        (c, i) ->
-                                c.rpc(
-                                                        MetaStorageGrpc.getGetMethod(),
-                                                        "key: 'resource_group/settings/g%d'",
-                                                        spread(c, i))
-                                                .getKvsCount()
-                                        == 1));
+                rpc(
+                        PDGrpc.getStoreGlobalConfigMethod(),
+                        "changes { name: 'source_id' value: '%d' }",
+                        r -> !r.hasError()),
+                rpc(
+                        PDGrpc.getLoadGlobalConfigMethod(),
+                        "names: 'source_id'",
+                        r -> r.getItemsCount() == 1),
+                rpc(
+                                MetaStorageGrpc.getGetMethod(),
+                                "key: 'resource_group/settings/g%d'",
+                                r -> r.getKvsCount() == 1)
+                        .named("MetaStorage Get"));
     }
 
     /** The etcd API, which pd-server serves from its embedded etcd. */
     private static List<Case> keys() {
         String all = "key: '/k/' range_end: '/k0' ";
         return List.of(
-                call(
-                        "Range, one key",
-                        (c, i) ->
-                                c.rpc(KVGrpc.getRangeMethod(), "key: '/k/%07d'", spread(c, i))
-                                                .getKvsCount()
-                                        == 1),
-                call(
-                        "Range, 500 of all",
-                        (c, i) ->
-                                c.rpc(KVGrpc.getRangeMethod(), all + "limit: 500").getKvsCount()
-                                        == 500),
+                rpc(KVGrpc.getRangeMethod(), "key: '/k/%07d'", r -> r.getKvsCount() == 1),
+                rpc(KVGrpc.getRangeMethod(), all + "limit: 500", r -> r.getKvsCount() == 500)
+                        .named("Range, 500 of all"),
                 call(
                         "Range, count",
                         (c, i) ->
                                 c.rpc(KVGrpc.getRangeMethod(), all + "count_only: true").getCount()
                                         == c.size),
-                call(
-                        "Range, prefix of 1,000",
-                        (c, i) ->
-                                c.rpc(
-                                                        KVGrpc.getRangeMethod(),
-                                                        "key: '/k/0000' range_end: '/k/0001'")
-                                                .getKvsCount()
-                                        == 1_000),
-                call(
-                        "MemberList",
-                        (c, i) ->
-                                c.rpc(ClusterGrpc.getMemberListMethod(), "").getMembersCount() > 0),
-                call(
-                        "Status",
-                        (c, i) -> c.rpc(MaintenanceGrpc.getStatusMethod(), "").getLeader() != 0),
+                rpc(
+                                KVGrpc.getRangeMethod(),
+                                "key: '/k/0000' range_end: '/k/0001'",
+                                r -> r.getKvsCount() == 1_000)
+                        .named("Range, prefix of 1,000"),
+                rpc(ClusterGrpc.getMemberListMethod(), "", r -> r.getMembersCount() > 0),
+                rpc(MaintenanceGrpc.getStatusMethod(), "", r -> r.getLeader() != 0),
                 pdctl("kv get /k/ --prefix --limit 1000", has("/k/0000999")).oursOnly(),
-                call(
-                        "Put",
-                        (c, i) ->
-                                c.rpc(
-                                                        KVGrpc.getPutMethod(),
-                                                        "key: '/k/%07d' value: '%0100d'",
-                                                        spread(c, i),
-                                                        i)
-                                                .getHeader()
-                                                .getRevision()
-                                        > 0),
-                call(
-                        "Txn",
-                        (c, i) ->
-                                c.rpc(
-                                                KVGrpc.getTxnMethod(),
-                                                CaseSteps.COMPARE_AND_PUT,
-                                                spread(c, i),
-                                                i)
-                                        .getSucceeded()),
-                call(
-                        "Put and DeleteRange",
-                        (c, i) ->
-                                c.rpc(KVGrpc.getPutMethod(), "key: '/d'").hasHeader()
-                                        && c.rpc(KVGrpc.getDeleteRangeMethod(), "key: '/d'")
-                                                        .getDeleted()
-                                                == 1),
+                rpc(
+                        KVGrpc.getPutMethod(),
+                        "key: '/k/%07d' value: '%0100d'",
+                        r -> r.getHeader().getRevision() > 0),
+                rpc(KVGrpc.getTxnMethod(), CaseSteps.COMPARE_AND_PUT, r -> r.getSucceeded()),
+                call("Put and DeleteRange", CaseSteps::putAndDelete),
                 call("Put until its watch event", CaseSteps::putAndWatch),
-                call(
-                        "LeaseGrant and LeaseRevoke",
-                        (c, i) ->
-                                c.rpc(
-                                                LeaseGrpc.getLeaseRevokeMethod(),
-                                                "ID: %d",
-                                                c.rpc(LeaseGrpc.getLeaseGrantMethod(), "TTL: 60")
-                                                        .getID())
-                                        .hasHeader()),
-                call(
-                        "LeaseKeepAlive",
-                        (c, i) ->
-                                c.rpc(
-                                                        LeaseGrpc.getLeaseKeepAliveMethod(),
-                                                        "ID: %d",
-                                                        CaseSteps.LEASE)
-                                                .getTTL()
-                                        > 0),
-                call(
-                        "Lock and Unlock",
-                        (c, i) ->
-                                c.rpc(
-                                                LockGrpc.getUnlockMethod(),
-                                                "key: %s",
-                                                c.rpc(
-                                                                LockGrpc.getLockMethod(),
-                                                                "name: '/lock' lease: %d",
-                                                                CaseSteps.LEASE)
-                                                        .getKey())
-                                        .hasHeader()));
+                call("LeaseGrant and LeaseRevoke", CaseSteps::grantAndRevoke),
+                rpc(
+                        LeaseGrpc.getLeaseKeepAliveMethod(),
+                        "ID: " + CaseSteps.LEASE,
+                        r -> r.getTTL() > 0),
+                call("Lock and Unlock", CaseSteps::lockAndUnlock));
+    }
+
+    /** Returns an RPC whose request is a format with two arguments: an item, and the run. */
+    private static <R extends Message> Case rpc(
+            MethodDescriptor<? extends Message, R> method, String request, Predicate<R> check) {
+        return call(
+                method.getBareMethodName(),
+                (c, i) -> check.test(c.rpc(method, request, spread(c, i), i)));
     }
 
     private static Case call(String name, Step step) {

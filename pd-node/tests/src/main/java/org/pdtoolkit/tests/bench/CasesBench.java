@@ -22,8 +22,10 @@ import picocli.CommandLine.Option;
         name = "cases",
         description = {
             "The median milliseconds of single calls and commands, beside pd-server and pd-ctl.",
-            "A case is named SETUP/SIZE/SCENE/CALL. The setups are one (one member), three (three members) and"
-                    + " tls (one member under mutual TLS). Only the setup one also has the large size."
+            "A case is named SETUP/SIZE/SCENE/CALL. The setups are one (one member), three"
+                    + " (three members) and"
+                    + " tls (one member under mutual TLS). Only the setup one also has the"
+                    + " large size."
         })
 final class CasesBench extends Comparison {
     /** Balancing is off and the patrol is slow, so that background work does not hide the calls. */
@@ -84,7 +86,8 @@ final class CasesBench extends Comparison {
             names = "--effort",
             paramLabel = "MILLIS",
             description =
-                    "The time of each case on each server, of which half is warm-up. A case runs at least four times.")
+                    "The time of each case on each server, of which half is warm-up. A case"
+                            + " runs at least four times.")
     private int effort = 1_000;
 
     @Option(names = "--percent", description = "Scales the sizes, down to 10.")

@@ -282,7 +282,8 @@ public final class FailoverBench {
     @Command(
             name = "faults",
             description = {
-                "Kills, pauses and transfers pd-node's leader under load, and checks the guarantees.",
+                "Kills, pauses and transfers pd-node's leader under load, and checks the"
+                        + " guarantees.",
                 "Prints the milliseconds without a timestamp or a leader as JSON."
             })
     static final class Faults extends Benchmark {

@@ -48,8 +48,10 @@ final class ModuleBenches {
 
         private static final List<String> CASES =
                 List.of(
-                        ("scale-out scale-out-full scale-in replace disks uneven-zones restart two-lost"
-                                        + " hot-read hot-write noise-60 noise-79 noise-83 leader-change")
+                        ("scale-out scale-out-full scale-in replace disks uneven-zones restart"
+                                        + " two-lost"
+                                        + " hot-read hot-write noise-60 noise-79 noise-83"
+                                        + " leader-change")
                                 .split(" "));
 
         @Option(names = "--cases", split = ",", description = "The cases of BalanceCases.")
@@ -179,7 +181,8 @@ final class ModuleBenches {
     @Command(
             name = "storage",
             description = {
-                "The storage backends beside each other and beside raw writes, on the disk of --dir.",
+                "The storage backends beside each other and beside raw writes, on the disk of"
+                        + " --dir.",
                 "to_raw is the backend's time divided by that of write and fdatasync."
             })
     static final class Storage extends Benchmark {
@@ -205,14 +208,16 @@ final class ModuleBenches {
                 names = "--writes",
                 paramLabel = "SECONDS",
                 description =
-                        "Instead counts the bytes that a member writes per put, and in this idle time.")
+                        "Instead counts the bytes that a member writes per put, and in this"
+                                + " idle time.")
         private int writes;
 
         @Option(
                 names = "--overwrite",
                 paramLabel = "MINUTES",
                 description =
-                        "Instead overwrites a member's keys, and fails if its disk usage keeps growing.")
+                        "Instead overwrites a member's keys, and fails if its disk usage keeps"
+                                + " growing.")
         private int overwrite;
 
         @Option(names = "--data-mib", description = "The live data for --overwrite.")

@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "move",
         description = {
-            "The longest pause in a move from pd-server, and the time until all routes are checked.",
+            "The longest pause in a move from pd-server, and the time until all routes are"
+                    + " checked.",
             "  sql     without a commit, with TiKV, TiDB and sysbench",
             "  routes  without the routes of the first and last key, with simulated stores"
         })
@@ -166,7 +167,8 @@ final class MoveBench extends Benchmark {
             int missing = sqlRegions - regionCount();
             if (missing > 0) {
                 sql.execute(
-                        "create table idle (id int primary key); split table idle between (0) and (1000000000) regions "
+                        "create table idle (id int primary key); split table idle between (0)"
+                                + " and (1000000000) regions "
                                 + Math.max(2, missing));
             }
             Timing.poll(sqlRegions + " regions", () -> regionCount() >= sqlRegions);

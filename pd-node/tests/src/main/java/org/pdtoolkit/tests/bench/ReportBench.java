@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         name = "report",
         description = {
             "The comparison with pd-server, in about 70 minutes on an idle Linux machine.",
-            "Writes the first table of pd-node/docs/BENCHMARKS.md, its chart and its samples after each"
+            "Writes the first table of pd-node/docs/BENCHMARKS.md, its chart and its samples"
+                    + " after each"
                     + " part. The output of each part is in target/bench-report."
         })
 final class ReportBench implements Callable<Integer> {
@@ -57,7 +58,8 @@ final class ReportBench implements Callable<Integer> {
                             "requests",
                             4,
                             "--pd-server",
-                            "load --loads tso,get-region,scan-regions,heartbeats --cells 1x64 --regions 200000 --rounds 5"),
+                            "load --loads tso,get-region,scan-regions,heartbeats --cells 1x64"
+                                    + " --regions 200000 --rounds 5"),
                     new Part(
                             "steady",
                             8,
@@ -248,8 +250,8 @@ final class ReportBench implements Callable<Integer> {
             }
         }
         throw new IOException(
-                "the machine is busy: %d%% of its CPU time is in use, and the limit is %d%%. Stop the other work."
-                        .formatted(busy, busyPercentMax));
+                "the machine is busy: %d%% of its CPU time is in use, and the limit is %d%%."
+                        + " Stop the other work.".formatted(busy, busyPercentMax));
     }
 
     /** Returns the ticks of all cores in each state. The fourth state is idle. */

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
         name = "scale",
         description = {
             "A member's CPU time and heap with ten times the rules, keyspaces or stores.",
-            "The columns are the CPU time to add all items and to add one, the live heap above that of an empty"
+            "The columns are the CPU time to add all items and to add one, the live heap above"
+                    + " that of an empty"
                     + " member, and the CPU time of a restart. The member has only the C1 compiler."
         })
 final class ScaleBench extends Benchmark {

@@ -76,14 +76,14 @@ final class SqlCluster implements AutoCloseable {
         int port = Ports.free(4);
         mysql =
                 List.of(
-                        "mysql --no-defaults -h 127.0.0.1 -P %d -u root --batch --skip-column-names test"
-                                .formatted(port)
-                                .split(" "));
+                        "mysql --no-defaults -h 127.0.0.1 -P %d -u root --batch"
+                                + " --skip-column-names test".formatted(port).split(" "));
         sysbench =
                 List.of(
                         ("sysbench oltp_read_write --mysql-host=127.0.0.1 --mysql-port="
                                         + port
-                                        + " --mysql-user=root --mysql-db=test --table-size=1000 --range-size=10 --auto-inc=off --create-secondary=off")
+                                        + " --mysql-user=root --mysql-db=test --table-size=1000"
+                                        + " --range-size=10 --auto-inc=off --create-secondary=off")
                                 .split(" "));
         servers =
                 Programs.command(

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
             "  pause-MS  the leader is stopped for MS ms, about every 5 s",
             "  rtt-MS    round trips between members take MS/4 to MS ms; 1%% of segments are lost",
             "  delay-MS  the same, with MS/4 to MS ms in each direction",
-            "A leader change is any new term. Two clients request a timestamp every 8 ms, and each period"
+            "A leader change is any new term. Two clients request a timestamp every 8 ms, and"
+                    + " each period"
                     + " of over 250 ms in which neither gets one counts in full."
         })
 final class StabilityBench extends Comparison {

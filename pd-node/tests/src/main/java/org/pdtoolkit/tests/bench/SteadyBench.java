@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "steady",
         description = {
-            "500 timestamps a second on a fixed schedule, while each region sends a heartbeat a minute."
+            "500 timestamps a second on a fixed schedule, while each region sends a heartbeat a"
+                    + " minute."
         })
 final class SteadyBench extends Comparison {
     private static final String OUR_STEPS =

@@ -20,9 +20,12 @@ import picocli.CommandLine.Spec;
         description = {
             "Three members for an hour under load and faults. Needs Linux and 3 GiB of memory.",
             "The members have a heap of 512 MiB, the default timeouts, mutual TLS and roles, and"
-                    + " snapshot and compact often. The load is simulated stores, timestamps, writes, ids, GC,"
-                    + " configuration changes, watches, slow readers and bursts. The faults are kill -9,"
-                    + " pauses, leader transfers and broken peer links. Between the recovery from one fault"
+                    + " snapshot and compact often. The load is simulated stores, timestamps,"
+                    + " writes, ids, GC,"
+                    + " configuration changes, watches, slow readers and bursts. The faults are"
+                    + " kill -9,"
+                    + " pauses, leader transfers and broken peer links. Between the recovery"
+                    + " from one fault"
                     + " and the next, only the stores' calls may fail.",
             "Prints a line per fault, a chart per resource, and a line of JSON. The exit code is 1"
                     + " if a guarantee was violated, or if a resource grew or exceeded its limit."
@@ -33,7 +36,8 @@ public final class SoakBench implements Callable<Integer> {
     @Option(
             names = "--storage",
             description =
-                    "file, h2, or mixed: pd1 and pd3 have file with an odd seed, and h2 with an even one.")
+                    "file, h2, or mixed: pd1 and pd3 have file with an odd seed, and h2 with an"
+                            + " even one.")
     private String storage = "mixed";
 
     @Option(
