@@ -49,7 +49,7 @@ final class Programs {
                                                 ? list.stream()
                                                 : Stream.of(word))
                                 .map(String::valueOf)
-                                .toList());
+                                .toArray(String[]::new));
         builder.environment().keySet().removeIf(name -> name.matches("PD_ADDR|PDCTL_.*"));
         builder.environment().put("XDG_CONFIG_HOME", ROOT + "/target/bench-home");
         builder.environment().put("XDG_STATE_HOME", ROOT + "/target/bench-home");

@@ -250,8 +250,8 @@ final class ReportBench implements Callable<Integer> {
             }
         }
         throw new IOException(
-                "the machine is busy: %d%% of its CPU time is in use, and the limit is %d%%."
-                        + " Stop the other work.".formatted(busy, busyPercentMax));
+                "the machine is busy: %d%% of its CPU time is in use, and the limit is %d%%"
+                        .formatted(busy, busyPercentMax));
     }
 
     /** Returns the ticks of all cores in each state. The fourth state is idle. */

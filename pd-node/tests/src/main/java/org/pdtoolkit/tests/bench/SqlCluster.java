@@ -76,8 +76,10 @@ final class SqlCluster implements AutoCloseable {
         int port = Ports.free(4);
         mysql =
                 List.of(
-                        "mysql --no-defaults -h 127.0.0.1 -P %d -u root --batch"
-                                + " --skip-column-names test".formatted(port).split(" "));
+                        ("mysql --no-defaults -h 127.0.0.1 -P "
+                                        + port
+                                        + " -u root --batch --skip-column-names test")
+                                .split(" "));
         sysbench =
                 List.of(
                         ("sysbench oltp_read_write --mysql-host=127.0.0.1 --mysql-port="
