@@ -35,7 +35,7 @@ class BenchTest {
     @Test
     void theBenchmarksAcceptTheCommandsOfTheManual() throws IOException {
         List<MatchResult> commands =
-                Pattern.compile("scripts/bench/(?:run )?((?!NAME|run)[a-z][^`#\\n]*)")
+                Pattern.compile("(?m)(?:^|`)scripts/bench/(?:run )?((?!NAME|run)[a-z][^`#\\n]*)")
                         .matcher(Files.readString(Path.of("../docs/BENCHMARKS.md")))
                         .results()
                         .toList();
