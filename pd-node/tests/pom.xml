@@ -22,7 +22,7 @@
     <!-- A part without tests is an error, except where scripts/test selects a few tags. -->
     <test.required>true</test.required>
     <test.without.jars>**/structure/*Test.java, **/docs/*Test.java, **/report/*Test.java,
-      **/ResourceReportTest.java, **/SoakChecksTest.java,**/BenchTest.java, **/DeviationsTest.java</test.without.jars>
+      **/ResourceReportTest.java, **/SoakChecksTest.java, **/BenchTest.java, **/DeviationsTest.java</test.without.jars>
     <test.smoke>**/SmokeTest.java</test.smoke>
     <test.tikv>**/tikv/*Test.java</test.tikv>
     <test.recorded>**/GoldenTest.java</test.recorded>

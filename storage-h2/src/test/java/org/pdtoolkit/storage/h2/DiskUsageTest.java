@@ -317,11 +317,11 @@ class DiskUsageTest {
         }
     }
 
-    /** The journal and the block file each take one copy, and a split of a parent another. */
+    /** In each of the two stores, the journal and the block file take one copy. */
     @ParameterizedTest
     @ValueSource(ints = {60_000, 300_000, 1_500_000})
     void anAppendDoesNotWriteTheLargeValueBeforeItAgain(int valueBytes) {
-        int count = 40;
+        int count = (20 << 20) / valueBytes / 2 * 2;
         try (Storage storage = open(Map.of())) {
             storage.log().initialize(Bytes.EMPTY);
             for (long i = 1; i <= count; i++) {
@@ -336,10 +336,14 @@ class DiskUsageTest {
                                 new Batch().put(Space.HISTORY, key, expected.get(key)),
                                 next(storage.ordered()));
                 storage.ordered().sync();
+                if (i == count / 2) {
+                    // Until here, the journals were also filled with zeros.
+                    written = 0;
+                }
             }
         }
-        double copies = written / (2.0 * count * valueBytes);
-        assertTrue(copies < 3.5, copies + " copies of each value");
+        double copies = written / ((double) count * valueBytes);
+        assertTrue(copies < 3, copies + " copies of each value");
         try (Storage storage = open(Map.of())) {
             assertEquals(
                     List.copyOf(expected.values()),
