@@ -259,11 +259,15 @@ find_ctl_flags() {
     for path in sun.security java.math java.util.regex java.util.stream com net org; do
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path.*::*,0.1")
     done
-    # The heap may grow to half the memory of the machine or container. The archive needs compressed
-    # references, which cap it near 30 GiB.
-    jvm_flags+=(-XX:MaxRAMPercentage=50 -XX:+UseCompressedOops)
-    # The JVM refuses a second collector.
     local inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+    # Unless the user sizes it, the heap may grow to half the memory of the machine or container. It starts
+    # small on any machine, because garbage fills it before the first collection. The archive needs
+    # compressed references, which cap it near 30 GiB.
+    [[ $inherited =~ -Xm[snx]|HeapSize=|RAMPercentage= ]] ||
+        jvm_flags+=(-Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops)
+    # Leaves room for that heap under 'ulimit -v'.
+    jvm_flags+=(-XX:CompressedClassSpaceSize=128m)
+    # The JVM refuses a second collector.
     [[ $inherited =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || jvm_flags+=(-XX:+UseSerialGC)
     add_common_flags "$1/pdctl.jsa"
     # Scripts parse pdctl's output, so an inherited JVM log stays off.

@@ -13,6 +13,8 @@ import org.pdtoolkit.ctl.client.WriteWatch;
  * Prints the results of one command in the selected format. A command may print several results.
  */
 public final class Output {
+    private static final String FORMATTING = "formatting the result";
+
     private final Console console;
     private final Format format;
     private final Jq jq;
@@ -66,14 +68,14 @@ public final class Output {
     public void showWhole(View view) {
         boolean human = format == null && jq == null && view.defaultsToTable();
         if (format == Format.TABLE || human && console.tty().out()) {
-            console.writeStyled(picture(view));
+            console.writeStyled(console.withProgress(FORMATTING, () -> picture(view)));
         } else if (jq != null) {
             Body json = view.json();
             console.data(console.withProgress("applying --jq", () -> filtered(jq.apply(json))));
         } else if (format == null || format == Format.RAW) {
             view.printRaw(console);
         } else {
-            console.data(text(view));
+            console.data(console.withProgress(FORMATTING, () -> text(view)));
         }
         first = false;
     }

@@ -95,9 +95,9 @@ public final class ConfigItems {
                 .thenRun(() -> levels.forEach(logLevel));
     }
 
-    /** Returns this member's copy of the settings of the resource group controller. */
+    /** Returns the stored settings of the resource group controller. */
     public CompletableFuture<Map<String, Object>> controller() {
-        return controller.readLocal();
+        return controller.read();
     }
 
     private CompletableFuture<Void> setController(Map<String, Object> values) {

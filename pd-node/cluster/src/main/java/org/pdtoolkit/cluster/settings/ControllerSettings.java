@@ -56,12 +56,6 @@ public final class ControllerSettings {
         return stored().thenApply(shown::of);
     }
 
-    /** Like {@link #read}, but from this member's copy, without a round of the quorum. */
-    CompletableFuture<Map<String, Object>> readLocal() {
-        return kv.read(Op.Range.of(KEY).asSerializable())
-                .thenApply(found -> shown.of(found.first()));
-    }
-
     private CompletableFuture<KeyValue> stored() {
         return kv.read(Op.Range.of(KEY)).thenApply(found -> found.first());
     }

@@ -62,6 +62,26 @@ class LauncherTest {
         assertTrue(output.contains("-XX:G1PeriodicGCInterval=60000"), output);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:MaxRAM=8g, MaxHeapSize=4294967296",
+        "-XX:MaxRAM=256g, InitialHeapSize=268435456",
+        "-XX:MaxRAM=8g -XX:MaxRAMPercentage=12.5, MaxHeapSize=1073741824",
+        "-Xmx64m, MaxHeapSize=67108864",
+        "-Xmx40g, MaxHeapSize=42949672960"
+    })
+    void pdctlsHeapStartsSmallAndGrowsWithTheMachineUnlessTheUserSizesIt(
+            String options, String flag) throws IOException, InterruptedException {
+        String output =
+                launch(
+                        0,
+                        "JAVA_TOOL_OPTIONS='-XX:+PrintCommandLineFlags "
+                                + options
+                                + "' ${0%/*}/pdctl --version");
+        assertTrue(output.contains("-XX:" + flag + " "), output);
+        assertFalse(output.contains("warning"), output);
+    }
+
     @Test
     void theJavaOptionsOverrideTheHeapAndAnInvalidHeapIsNamed()
             throws IOException, InterruptedException {

@@ -13,9 +13,15 @@ public abstract class ProgressCommand extends OfflineCommand {
 
     @Override
     public final Integer call() throws Exception {
+        prepare();
         try (Progress progress = new Progress(streams().err(), name(), alwaysShown)) {
             return call(progress);
         }
+    }
+
+    /** Checks options and reads what the user has to type, before any progress is printed. */
+    void prepare() throws IOException {
+        // Most subcommands ask for nothing.
     }
 
     /** Runs the subcommand, and returns its exit code. */

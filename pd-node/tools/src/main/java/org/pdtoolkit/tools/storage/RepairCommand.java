@@ -90,8 +90,10 @@ final class RepairCommand extends ProgressCommand {
                             + " reading it fails with an I/O error.")
     private boolean force;
 
+    private Optional<RepairClient.Login> login = Optional.empty();
+
     @Override
-    protected int call(Progress progress) throws IOException, InterruptedException {
+    void prepare() throws IOException {
         for (String url : endpoints) {
             if (!url.matches("https?://.*") || !MemberUrl.isValid(url)) {
                 throw usageError(
@@ -100,7 +102,11 @@ final class RepairCommand extends ProgressCommand {
                                 + "': expected http://HOST:PORT or https://HOST:PORT");
             }
         }
-        Optional<RepairClient.Login> login = login();
+        login = login();
+    }
+
+    @Override
+    protected int call(Progress progress) throws IOException, InterruptedException {
         NodeConfig config = config();
         RepairDirectory data = new RepairDirectory(directory, config);
         try (RepairClient client = new RepairClient(config, login, streams().err())) {

@@ -108,15 +108,14 @@ public final class ConfigEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> whole(HttpCall call, List<String> variables) {
-        // On a follower, the first read waits until the local copy is current.
         return config.read()
-                .thenCompose(document ->
-                        items.controller()
-                                .thenApply(controller -> {
-                                    Map<String, Object> whole = node.whole(document);
-                                    whole.put("controller", controller);
-                                    return HttpResponses.tree(200, whole);
-                                }));
+                .thenCombine(
+                        items.controller(),
+                        (document, controller) -> {
+                            Map<String, Object> whole = node.whole(document);
+                            whole.put("controller", controller);
+                            return HttpResponses.tree(200, whole);
+                        });
     }
 
     private CompletionStage<HttpReply> temporary(HttpCall call, List<String> variables) {
