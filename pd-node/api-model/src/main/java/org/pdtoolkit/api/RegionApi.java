@@ -2,6 +2,8 @@ package org.pdtoolkit.api;
 
 import static org.pdtoolkit.api.Route.V1;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -73,6 +75,27 @@ public final class RegionApi {
     /** Streams a list of regions, and returns the counts beside it. */
     public static Regions stream(InputStream body, ApiJson.Elements regions) throws IOException {
         return ApiJson.stream(Regions.class, "regions", body, regions);
+    }
+
+    /** Returns the end keys of a region list, and skips all other fields. */
+    public static List<Bytes> endKeys(InputStream body) throws IOException {
+        List<Bytes> keys = new ArrayList<>();
+        stream(body, in -> keys.add(endKey(in)));
+        return keys;
+    }
+
+    private static Bytes endKey(JsonParser in) throws IOException {
+        String hex = null;
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            if (in.nextToken() == JsonToken.VALUE_STRING && name.equals("end_key")) {
+                hex = in.getText();
+            }
+            in.skipChildren();
+        }
+        if (hex == null) {
+            throw InvalidJsonException.missing("end_key");
+        }
+        return key("end_key", hex);
     }
 
     /** Streams a response of {@link #RANGE_STATS}. */

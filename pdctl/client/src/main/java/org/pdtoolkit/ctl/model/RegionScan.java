@@ -1,7 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -13,14 +11,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.pdtoolkit.api.ApiJson;
-import org.pdtoolkit.api.InvalidJsonException;
 import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.api.RegionApi.RegionInfo;
 import org.pdtoolkit.api.RegionApi.Regions;
 import org.pdtoolkit.api.Route;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Body;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
@@ -115,31 +111,6 @@ public final class RegionScan {
         List<Region> regions = new ArrayList<>();
         body.parse(in -> parse(in, (region, count) -> regions.add(region)));
         return regions;
-    }
-
-    /** Returns the end keys of a region list, and skips all other fields. */
-    public static List<Bytes> endKeys(InputStream body) throws IOException {
-        List<Bytes> keys = new ArrayList<>();
-        RegionApi.stream(body, in -> keys.add(endKey(in)));
-        return keys;
-    }
-
-    private static Bytes endKey(JsonParser in) throws IOException {
-        String key = null;
-        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
-            if (in.nextToken() == JsonToken.VALUE_STRING && name.equals("end_key")) {
-                key = in.getText();
-            }
-            in.skipChildren();
-        }
-        if (key == null) {
-            throw InvalidJsonException.missing("end_key");
-        }
-        try {
-            return Bytes.wrap(HexFormat.of().parseHex(key));
-        } catch (IllegalArgumentException e) {
-            throw InvalidJsonException.mistyped("end_key", Json.compact(key), "a key in hex");
-        }
     }
 
     /** Returns a key as PD's JSON has it, in upper-case hex. */

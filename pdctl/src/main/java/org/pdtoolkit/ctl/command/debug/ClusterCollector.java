@@ -357,7 +357,7 @@ final class ClusterCollector {
             regions = 0;
             endKey = Bytes.EMPTY;
             data = contents.spool().store(body, Long.MAX_VALUE);
-            for (Bytes key : RegionScan.endKeys(data.open())) {
+            for (Bytes key : RegionApi.endKeys(data.open())) {
                 regions++;
                 endKey = key;
                 long table = TableKeys.idOf(key);

@@ -323,7 +323,7 @@ public final class RegionCommand {
                             "key=" + Keys.urlEncode(from.toArray()) + "&limit=" + SCAN);
             Body body = list(call, path);
             List<Bytes> ends = new ArrayList<>();
-            body.parse(in -> ends.addAll(RegionScan.endKeys(in)));
+            body.parse(in -> ends.addAll(RegionApi.endKeys(in)));
             if (ends.isEmpty()) {
                 return;
             }
