@@ -54,6 +54,9 @@ class DamagedLeaderTest {
     };
     private static final int KEYS = 40;
 
+    /** So many values exceed the cache and the journal, so that a read of all reaches the disk. */
+    private static final int DAMAGED_KEYS = 20;
+
     @TempDir private Path folder;
 
     @Test
@@ -78,11 +81,13 @@ class DamagedLeaderTest {
                             .getName();
             String other = leader.equals("pd1") ? "pd2" : "pd1";
             Path state = cluster.dataDir(leader).resolve("state.h2");
-            flipAll(state, "<value 3>");
-
             RangeRequest all =
-                    RangeRequest.newBuilder().setKey(key(3)).setSerializable(true).build();
-            readAndAwaitEviction(cluster.clientUrl(leader), all);
+                    RangeRequest.newBuilder()
+                            .setKey(key(0))
+                            .setRangeEnd(key(DAMAGED_KEYS))
+                            .setSerializable(true)
+                            .build();
+            damageAndAwaitEviction(cluster.clientUrl(leader), state, all);
 
             for (String path : new String[] {"/health", "/readyz?verbose"}) {
                 HttpResponse<String> health =
@@ -100,7 +105,8 @@ class DamagedLeaderTest {
                     () -> leaderOf(cluster, other),
                     id -> id != 0 && id != leaderId);
             assertEquals(
-                    1, cluster.rpc(other, to -> KVGrpc.newBlockingStub(to).range(all)).getCount());
+                    DAMAGED_KEYS,
+                    cluster.rpc(other, to -> KVGrpc.newBlockingStub(to).range(all)).getCount());
 
             // Without a quorum of the others, the member may have the only copy.
             cluster.stop(other);
@@ -116,8 +122,9 @@ class DamagedLeaderTest {
         }
     }
 
-    /** Reads the damaged block, and checks that old and new watches end. */
-    private static void readAndAwaitEviction(String url, RangeRequest damaged) throws Exception {
+    /** Damages values, reads them, and checks that old and new watches end. */
+    private static void damageAndAwaitEviction(String url, Path state, RangeRequest damaged)
+            throws Exception {
         try (MemberConnections channels =
                 MemberDialer.ofClient(Optional.empty()).connections("test")) {
             Channel channel = channels.to(Destination.at(url));
@@ -128,6 +135,11 @@ class DamagedLeaderTest {
                             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key(0)))
                             .build());
             assertTrue(watch.read().getCreated());
+            // Fills the cache with values that are about to be damaged.
+            assertEquals(DAMAGED_KEYS, KVGrpc.newBlockingStub(channel).range(damaged).getCount());
+            for (int i = 0; i < DAMAGED_KEYS; i++) {
+                flipAll(state, "<value " + i + ">");
+            }
             assertThrows(
                     StatusRuntimeException.class,
                     () -> KVGrpc.newBlockingStub(channel).range(damaged));
@@ -167,7 +179,7 @@ class DamagedLeaderTest {
     }
 
     private static ByteString key(int number) {
-        return ByteString.copyFromUtf8("/app/" + number);
+        return ByteString.copyFromUtf8("/app/%02d".formatted(number));
     }
 
     private static long leaderOf(EmbeddedCluster cluster, String name) {
