@@ -21,10 +21,12 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.stream.Stream;
 import net.thisptr.jackson.jq.BuiltinFunctionLoader;
 import net.thisptr.jackson.jq.Expression;
+import net.thisptr.jackson.jq.Function;
 import net.thisptr.jackson.jq.JsonQuery;
 import net.thisptr.jackson.jq.Scope;
 import net.thisptr.jackson.jq.Version;
 import net.thisptr.jackson.jq.exception.JsonQueryException;
+import org.pdtoolkit.ctl.client.Cancellation;
 
 /**
  * The builtins of jq 1.7: those of jackson-jq, the Java functions here, and {@code builtins.jq}.
@@ -49,7 +51,10 @@ final class JqBuiltins {
      */
     static Scope load(Version version, Consumer<String> stderr) {
         JqBuiltins builtins = new JqBuiltins();
-        BuiltinFunctionLoader.getInstance().loadFunctions(version, builtins.scope);
+        BuiltinFunctionLoader.getInstance()
+                .listFunctions(version, builtins.scope)
+                .forEach((name, function) ->
+                        builtins.scope.addFunction(name, cancellable(function)));
         ObjectNode environment = JsonNodeFactory.instance.objectNode();
         System.getenv().forEach(environment::put);
         builtins.scope.setValue("ENV", environment);
@@ -69,6 +74,25 @@ final class JqBuiltins {
                     throw new Halt();
                 });
         return builtins.withDefinitions(version);
+    }
+
+    /**
+     * The library has no hook for Ctrl-C, but every long loop calls a builtin or runs inside one.
+     */
+    private static Function cancellable(Function builtin) {
+        return (scope, arguments, in, path, output, version) -> {
+            Cancellation.check();
+            builtin.apply(
+                    scope,
+                    arguments,
+                    in,
+                    path,
+                    (result, at) -> {
+                        Cancellation.check();
+                        output.emit(result, at);
+                    },
+                    version);
+        };
     }
 
     /**

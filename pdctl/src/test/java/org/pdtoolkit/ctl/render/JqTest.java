@@ -2,13 +2,18 @@ package org.pdtoolkit.ctl.render;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.Body;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -65,5 +70,31 @@ class JqTest {
         CtlException e = assertThrows(CtlException.class, () -> new Jq(expression));
 
         assertEquals(ExitCode.USAGE, e.exit());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "last(range(1e18))",
+                "reduce range(1e18) as $n (0; 0)",
+                "try ([range(1e18)] | length) catch 0",
+                "[range(1000)] as $all | $all[] | $all[] | $all[] | $all[] | select(. < 0)"
+            })
+    void ctrlCEndsALongFilter(String expression) {
+        Jq filter = new Jq(expression);
+        Cancellation cancellation = new Cancellation();
+        CompletableFuture<Void> pressed =
+                CompletableFuture.runAsync(
+                        cancellation::cancel,
+                        CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
+        CtlException ended =
+                assertTimeoutPreemptively(
+                        Duration.ofSeconds(30),
+                        () -> {
+                            cancellation.enter();
+                            return assertThrows(CtlException.class, () -> filter.apply(STORES));
+                        });
+        pressed.join();
+        assertEquals(ExitCode.INTERRUPTED, ended.exit());
     }
 }
