@@ -7,9 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.Spool;
@@ -35,8 +37,11 @@ final class KeyRanks {
     private final List<Spool.Data> runs = new ArrayList<>();
     private final List<String> firstKeys = new ArrayList<>();
     private final List<Spool.Data> blocks = new ArrayList<>();
-    private int loadedIndex = -1;
-    private List<String> loaded = List.of();
+
+    /** The blocks that were read last. Regions come in key order, but logs and events do not. */
+    private final Map<Integer, List<String>> loaded = new HashMap<>();
+
+    private long loadedBytes;
 
     /** The smallest key of a run that the merge has not yet taken. */
     private record Head(String key, Iterator<String> rest) {}
@@ -44,7 +49,7 @@ final class KeyRanks {
     /**
      * Creates an empty set of keys.
      *
-     * @param runBytesMax the heap to use for sorting
+     * @param runBytesMax the heap to use for sorting, and afterwards for lookups
      */
     KeyRanks(Spool spool, long runBytesMax) {
         this.spool = spool;
@@ -112,15 +117,24 @@ final class KeyRanks {
         String upper = key.toUpperCase(Locale.ROOT);
         int found = Collections.binarySearch(firstKeys, upper);
         int index = found >= 0 ? found : -found - 2;
-        if (index >= 0 && index != loadedIndex) {
-            loaded = blocks.get(index).text().lines().toList();
-            loadedIndex = index;
-        }
-        int position = Collections.binarySearch(loaded, upper);
+        int position = index < 0 ? -1 : Collections.binarySearch(block(index), upper);
         if (position < 0) {
             throw new IllegalStateException("a key was not added before sorting");
         }
         String rank = Long.toString((long) index * BLOCK_KEYS + position + 1);
         return "0".repeat(RANK_DIGITS - rank.length()) + rank;
+    }
+
+    private List<String> block(int index) {
+        if (loadedBytes >= runBytesMax && !loaded.containsKey(index)) {
+            loaded.clear();
+            loadedBytes = 0;
+        }
+        return loaded.computeIfAbsent(
+                index,
+                missing -> {
+                    loadedBytes += blocks.get(index).size() + BLOCK_KEYS * ELEMENT_BYTES;
+                    return blocks.get(index).text().lines().toList();
+                });
     }
 }
