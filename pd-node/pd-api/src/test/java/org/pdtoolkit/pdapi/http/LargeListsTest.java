@@ -42,7 +42,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 /** Tests the reads that go through all hot peers or all regions, a part at a time. */
 @Tag("slow")
 class LargeListsTest {
-    private static final int STORES = 12;
+    private static final int STORES = 14;
     private static final int REGIONS = 2_400;
 
     private final ScriptedPlacement placement = new ScriptedPlacement();
@@ -130,7 +130,7 @@ class LargeListsTest {
     }
 
     @Test
-    void theHotListIsSentAStoreAtATimeInTheFormatOfAWholeResponse() throws IOException {
+    void theHotListIsSentFourStoresAtATimeInTheFormatOfAWholeResponse() throws IOException {
         Reader reader = new Reader();
         get("").stream().orElseThrow().subscribe(reader);
         int chunks = 0;
@@ -138,7 +138,7 @@ class LargeListsTest {
             reader.chunks.request(1);
         }
 
-        assertEquals(2 * STORES, chunks);
+        assertEquals(2 * Math.ceilDiv(STORES, 4), chunks);
         ObjectMapper mapper = new ObjectMapper();
         JsonNode list = mapper.readTree(reader.body.toByteArray());
         assertEquals(3 * REGIONS, list.get("as_peer").findValues("region_id").size());

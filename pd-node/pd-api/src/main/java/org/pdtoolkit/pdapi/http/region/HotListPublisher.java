@@ -16,10 +16,12 @@ import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.schedule.hot.Traffic;
 
 /**
- * Streams the hot peers and then the hot leaders to one client, a store at a time as it reads. A
- * store has up to 1,000 hot peers, and the whole list of a large cluster does not fit the heap.
+ * Streams the hot peers and then the hot leaders to one client, a few stores at a time as it reads.
+ * A store has up to 1,000 hot peers, and the whole list of a large cluster does not fit the heap.
  */
 final class HotListPublisher extends ChunkPublisher {
+    private static final int CHUNK_STORES = 4;
+
     private final RegionStatistics statistics;
     private final Traffic traffic;
     private final List<Long> storeIds;
@@ -54,8 +56,12 @@ final class HotListPublisher extends ChunkPublisher {
     @Override
     CompletableFuture<?> fetch() {
         HotList list = new HotList(traffic, position >= storeIds.size());
-        List<Long> store = List.of(storeIds.get(position % storeIds.size()));
-        return statistics.forEachHotStore(list, store, fetched::add);
+        return statistics.forEachHotStore(list, nextStores(), fetched::add);
+    }
+
+    private List<Long> nextStores() {
+        int from = position % storeIds.size();
+        return storeIds.subList(from, Math.min(from + CHUNK_STORES, storeIds.size()));
     }
 
     @Override
@@ -74,7 +80,7 @@ final class HotListPublisher extends ChunkPublisher {
             json.writeFieldName(Long.toUnsignedString(store.storeId()));
             GoJson.value(json, format.apply(store));
         }
-        position++;
+        position += nextStores().size();
         if (position == storeIds.size()) {
             json.writeEndObject();
             json.writeObjectFieldStart("as_leader");
