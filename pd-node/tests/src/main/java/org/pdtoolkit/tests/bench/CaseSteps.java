@@ -299,8 +299,12 @@ final class CaseSteps {
                 return null;
             }
         });
-        return client.untimed(() -> client.http("GET", "region/id/" + RegionLoader.id(200), ""))
-                .contains("\"buckets\"");
+        // A server may close the stream before it has applied the reports.
+        String path = "region/id/" + RegionLoader.id(200);
+        Await.until(
+                "the buckets in " + path,
+                () -> client.untimed(() -> client.http("GET", path, "")).contains("\"buckets\""));
+        return true;
     }
 
     /** Reports a new epoch of ten regions of the first store, until a lookup returns the last. */
