@@ -44,6 +44,8 @@ abstract class Benchmark implements Callable<Integer> {
     /** The new directory of this run. */
     Path directory;
 
+    private volatile boolean finished;
+
     /** Runs the benchmark, and throws if a response is wrong or a guarantee is violated. */
     abstract void run() throws Exception;
 
@@ -53,6 +55,7 @@ abstract class Benchmark implements Callable<Integer> {
         directory =
                 Files.createTempDirectory(
                         Files.createDirectories(base), "bench-" + spec.name() + "-");
+        Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUpIfInterrupted));
         try {
             run();
         } catch (ParameterException e) {
@@ -61,6 +64,8 @@ abstract class Benchmark implements Callable<Integer> {
         } catch (Exception e) {
             say("%s failed: %s%nThe data and logs are in %s", spec.name(), e, directory);
             return 1;
+        } finally {
+            finished = true;
         }
         printMedians();
         if (keep) {
@@ -69,6 +74,23 @@ abstract class Benchmark implements Callable<Integer> {
             Directories.deleteAll(directory);
         }
         return 0;
+    }
+
+    /** Deletes the directory after a signal. No later run would, because its name is unique. */
+    private void cleanUpIfInterrupted() {
+        if (finished) {
+            return;
+        }
+        Programs.killAll();
+        try {
+            if (!keep) {
+                Directories.deleteAll(directory);
+            }
+        } catch (IOException e) {
+            say("cannot delete %s: %s", directory, e);
+        }
+        // The benchmark's threads still run, and may have started another server.
+        Programs.killAll();
     }
 
     static void say(String format, Object... values) {
@@ -104,11 +126,15 @@ abstract class Benchmark implements Callable<Integer> {
         if (!results.isEmpty()) {
             System.out.printf("%n" + HEADER, "MEDIAN");
         }
-        results.forEach((measure, values) ->
-                printRow(
-                        measure,
-                        Statistics.median(values.getOrDefault(OURS, List.of())),
-                        Statistics.median(values.getOrDefault(THEIRS, List.of()))));
+        results.forEach((measure, values) -> {
+            double ours = Statistics.median(values.getOrDefault(OURS, List.of()));
+            printRow(measure, ours, Statistics.median(values.getOrDefault(THEIRS, List.of())));
+            values.forEach((system, samples) -> {
+                if (!system.equals(OURS) && !system.equals(THEIRS)) {
+                    printRow(measure + ", " + system, ours, Statistics.median(samples));
+                }
+            });
+        });
     }
 
     /** Prints two values and their ratio, with a dash for NaN. */
