@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.tests.bench.report.Report;
 import org.pdtoolkit.tests.bench.report.Samples;
 import picocli.CommandLine.Command;
@@ -144,11 +145,11 @@ final class ReportBench implements Callable<Integer> {
         List<Part> parts = only.stream().map(this::part).toList();
         Map<String, Optional<String>> programs =
                 Map.of(
-                        "--pd-server", Programs.find(pdServer, "pd-server"),
-                        "--tso-bench", Programs.find(tsoBench, "pd-tso-bench"),
-                        "--pd-ctl", Programs.find(pdCtl, "pd-ctl"),
-                        "--tikv", Programs.find(tikv, "tikv-server"),
-                        "--tidb", Programs.find(tidb, "tidb-server"));
+                        "--pd-server", find(pdServer, "pd-server"),
+                        "--tso-bench", find(tsoBench, "pd-tso-bench"),
+                        "--pd-ctl", find(pdCtl, "pd-ctl"),
+                        "--tikv", find(tikv, "tikv-server"),
+                        "--tidb", find(tidb, "tidb-server"));
         String server =
                 programs.get("--pd-server")
                         .orElseThrow(() ->
@@ -191,6 +192,15 @@ final class ReportBench implements Callable<Integer> {
         return 0;
     }
 
+    /** Returns a program, which may be missing only if the user has not named its file. */
+    private Optional<String> find(Path given, String name) {
+        Optional<String> found = Programs.find(given, name);
+        if (given != null && found.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), given + " is not an executable file");
+        }
+        return found;
+    }
+
     private Part part(String name) {
         return PARTS.stream()
                 .filter(part -> part.name().equals(name))
@@ -210,10 +220,15 @@ final class ReportBench implements Callable<Integer> {
         Path logs = Files.createDirectories(Programs.ROOT.resolve("target/bench-report"));
         Path log = Files.writeString(logs.resolve(part.name() + ".log"), "");
         Path samples = Files.writeString(logs.resolve(part.name() + ".tsv"), "");
+        // A part that failed or was killed has left its data.
+        Path data = logs.resolve(part.name());
+        Directories.deleteAll(data);
         for (String words : part.commands()) {
             ProcessBuilder command =
                     Programs.command(
-                            Programs.ROOT.resolve("scripts/bench/run"), List.of(words.split(" ")));
+                            Programs.ROOT.resolve("scripts/bench/run"),
+                            List.of(words.split(" ")),
+                            "--dir=" + data);
             part.programs()
                     .forEach(option ->
                             command.command()
