@@ -161,7 +161,7 @@ find_heap_size() {
 # Sets jvm_flags to the JVM flags of a node, or with "pd-tools" to those of the offline tools:
 # find_node_flags DIST [pd-tools]. PD_NODE_HEAP sets the heap's limit. PD_NODE_JAVA_OPTS replaces the heap
 # and collector flags, and overrides the others.
-# Five times higher compile thresholds halve the CPU cost of startup. The network libraries are
+# Five times higher compile thresholds save a quarter of the CPU cost of startup. The network libraries are
 # still compiled early, because a timestamp costs ten times as much until they are.
 find_node_flags() {
     local dist=$1 program=${2:-pd-node} path pages='' heap_mib log_flags chosen scaling=5
@@ -196,6 +196,10 @@ find_node_flags() {
     jvm_flags+=(-XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000)
     for path in 'io.grpc.*' 'io.netty.*' 'com.google.protobuf.Coded*'; do
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
+    done
+    # The code that handles requests keeps the usual thresholds, or a rare call would never be compiled.
+    [[ $program != pd-node ]] || for path in org.pdtoolkit com.fasterxml org.h2; do
+        jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path.*::*,0.2")
     done
     # Only the optimising compiler uses the processor's SHA instructions, which are ten times as fast.
     for path in SHA2::implCompress 'DigestBase::implCompressMultiBlock*'; do
