@@ -247,28 +247,21 @@ yield_to_inherited_options() {
 
 # Sets jvm_flags to the JVM flags of pdctl, which are tuned for startup time. The serial collector
 # starts no threads, and has the cheapest barriers. The archive is mapped at its original address, because
-# relocating it takes longer than the command. JDK methods that run only a few times are not compiled.
+# relocating it takes longer than the command.
 find_ctl_flags() {
-    local log_flags path
-    jvm_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
-        -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
+    local log_flags
+    jvm_flags=(-XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
         -Dfile.encoding=UTF-8)
     # Replaying the method profiles of the training compiles methods that a short command does not need.
     jvm_flags+=(-XX:-AOTRecordTraining -XX:-AOTReplayTraining)
     # Reflection by method handles would generate classes for each record of a response.
     jvm_flags+=(-Djdk.reflect.useNativeAccessorOnly=true)
-    # These packages get the usual thresholds: a TLS handshake spends its time in the first two, and a
-    # long list in the others.
-    jvm_flags+=(-XX:CompileCommand=quiet)
-    for path in sun.security java.math java.util.regex java.util.stream com net org; do
-        jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path.*::*,0.1")
-    done
     local inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
     # Unless the user sizes it, the heap may grow to half the memory of the machine or container. It starts
     # small on any machine, because garbage fills it before the first collection. The archive needs
     # compressed references, which cap it near 30 GiB.
-    [[ $inherited =~ -Xm[snx]|HeapSize=|RAMPercentage= ]] ||
-        jvm_flags+=(-Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops)
+    [[ $inherited =~ -Xm[snx]|HeapSize=|RAMPercentage= ]] || jvm_flags+=(-Xms256m)
+    [[ $inherited =~ -Xmx|MaxHeapSize=|MaxRAMPercentage= ]] || jvm_flags+=(-XX:MaxRAMPercentage=50 -XX:+UseCompressedOops)
     # Leaves room for that heap under 'ulimit -v'.
     jvm_flags+=(-XX:CompressedClassSpaceSize=128m)
     # The JVM refuses a second collector.

@@ -67,6 +67,10 @@ class LauncherTest {
         "-XX:MaxRAM=8g, MaxHeapSize=4294967296",
         "-XX:MaxRAM=256g, InitialHeapSize=268435456",
         "-XX:MaxRAM=8g -XX:MaxRAMPercentage=12.5, MaxHeapSize=1073741824",
+        "-XX:MaxRAM=8g -Xms64m, MaxHeapSize=4294967296",
+        "-XX:MaxRAM=8g -Xmn32m, MaxHeapSize=4294967296",
+        "-XX:MaxRAM=8g -XX:InitialRAMPercentage=1, MaxHeapSize=4294967296",
+        "-XX:MaxRAM=200g -Xms64m, +UseCompressedOops",
         "-Xmx64m, MaxHeapSize=67108864",
         "-Xmx40g, MaxHeapSize=42949672960"
     })
