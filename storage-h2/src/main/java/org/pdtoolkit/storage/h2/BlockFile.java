@@ -303,6 +303,11 @@ final class BlockFile implements AutoCloseable {
         return fileBytes;
     }
 
+    /** Returns whether the next {@link #checkpoint} will shorten the file. */
+    boolean awaitsTruncation() throws IOException {
+        return channel != null && channel.size() > offsetOf(durableLength);
+    }
+
     /** Returns the number of bytes written since the last {@link #force}. */
     long pendingBytes() {
         return pending.size() * (long) BLOCK;
@@ -499,7 +504,7 @@ final class BlockFile implements AutoCloseable {
         }
         synchronized (this) {
             writeInPlace(new TreeMap<>(journaled));
-            if (channel.size() > offsetOf(durableLength)) {
+            if (awaitsTruncation()) {
                 channel.truncate(offsetOf(durableLength));
             }
             channel.force(false);

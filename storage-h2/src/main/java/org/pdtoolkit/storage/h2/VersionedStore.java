@@ -228,7 +228,8 @@ final class VersionedStore {
                 blocks.commit();
                 blocks.markClean();
             }
-            boolean trimmed = trimDue && releaseCheapSpace();
+            // A crash may have come between an earlier trim and its truncation.
+            boolean trimmed = trimDue && (releaseCheapSpace() || file.awaitsTruncation());
             trimDue = false;
             file.force();
             if (trimmed) {

@@ -147,17 +147,57 @@ interface SpaceRules extends KitSubject {
         }
     }
 
+    @Test
+    default void STO_07_killedDeletionsOfSnapshotsLeaveNoSpaceBehind() throws IOException {
+        FaultHarness trial = new FaultHarness(this);
+        SimulatedDisk published = new SimulatedDisk();
+        try (Storage storage = trial.open(published)) {
+            for (int index = 1; index <= 4; index++) {
+                byte[] content = SnapshotRules.content(index, SNAPSHOT_BYTES);
+                SnapshotRules.publish(storage.snapshots(), index, 1, content);
+            }
+        }
+        boolean killed = true;
+        for (int step = 1; killed; step++) {
+            KitCounts.FAULTS.incrementAndGet();
+            SimulatedDisk disk = published.afterKill();
+            disk.losePowerAt(step);
+            runUntilKilled(trial, disk, storage -> storage.snapshots().retain(0));
+            killed = disk.lostPower();
+            SimulatedDisk left = disk.afterKill();
+            try (Storage storage = trial.open(left)) {
+                resume(storage);
+                assertAtMostTwice(0, DirectorySize.of(left), "after a kill at step " + step);
+            }
+        }
+    }
+
     /** Receives and installs a snapshot, and then installs a small one, unless the disk stops. */
     private static void install(FaultHarness trial, SimulatedDisk disk, long index)
+            throws IOException {
+        runUntilKilled(
+                trial,
+                disk,
+                storage -> {
+                    byte[] content = SnapshotRules.content(1, SNAPSHOT_BYTES);
+                    SnapshotRules.publish(storage.snapshots(), index, 1, content);
+                    replace(storage, pairs(NEW_PAIRS));
+                    storage.snapshots().retain(0);
+                    replace(storage, pairs(OLD_PAIRS));
+                });
+    }
+
+    /** Calls of an open storage. */
+    interface Work {
+        void run(Storage storage) throws IOException;
+    }
+
+    private static void runUntilKilled(FaultHarness trial, SimulatedDisk disk, Work work)
             throws IOException {
         Storage storage = null;
         try {
             storage = trial.open(disk);
-            byte[] content = SnapshotRules.content(1, SNAPSHOT_BYTES);
-            SnapshotRules.publish(storage.snapshots(), index, 1, content);
-            replace(storage, pairs(NEW_PAIRS));
-            storage.snapshots().retain(0);
-            replace(storage, pairs(OLD_PAIRS));
+            work.run(storage);
             storage.close();
         } catch (IOException | RuntimeException | Error e) {
             if (!disk.lostPower()) {
