@@ -140,6 +140,8 @@ class DamagedLeaderTest {
             for (int i = 0; i < DAMAGED_KEYS; i++) {
                 flipAll(state, "<value " + i + ">");
             }
+            // H2's cache still serves an evicted page through a weak reference, until a collection.
+            System.gc();
             assertThrows(
                     StatusRuntimeException.class,
                     () -> KVGrpc.newBlockingStub(channel).range(damaged));
