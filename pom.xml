@@ -71,6 +71,7 @@
     <re2j.version>1.9</re2j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <tikv-client.version>3.3.5</tikv-client.version>
+    <tink.version>1.24.0</tink.version>
 
     <!-- The tags that the parts of scripts/test run and leave out. These defaults select the tests of CI. -->
     <test.groups>any() | none()</test.groups>
@@ -274,6 +275,18 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-text</artifactId>
         <version>${commons-text.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
+        <exclusions>
+          <!-- They serve Tink's keysets and key services, which are not used. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -19,5 +19,6 @@
   <modules>
     <module>api</module>
     <module>tck</module>
+    <module>encryption</module>
   </modules>
 </project>

@@ -79,6 +79,11 @@ public final class Fuse {
                         + REPAIR);
     }
 
+    /** Returns the exception for corruption whose offset is unknown. */
+    public static StorageException corrupt(String problem) {
+        return new StorageException.Corrupt(problem + ". " + REPAIR);
+    }
+
     /**
      * Returns the exception for a file that another program has changed while it was in use.
      *

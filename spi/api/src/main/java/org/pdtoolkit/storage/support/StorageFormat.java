@@ -24,7 +24,7 @@ import org.pdtoolkit.storage.StorageException;
  * </pre>
  *
  * <p>The backend's name may be followed by features that a release needs to serve the directory, as
- * in {@code file--needs-gc-hold}. This release writes none, and refuses those that it lacks.
+ * in {@code file--needs-encryption}. A release refuses the features that it lacks.
  *
  * <p>The file is replaced atomically (write a temporary file, fsync, rename, fsync the directory),
  * so a crash never tears it.
@@ -33,9 +33,12 @@ import org.pdtoolkit.storage.StorageException;
  * @param version the format version, starting at 1
  */
 public record StorageFormat(String backend, int version) {
+    /** The feature of a directory whose records are encrypted. */
+    public static final String ENCRYPTION = "encryption";
+
     static final String FILE = "FORMAT";
     private static final String NEEDS = "--needs-";
-    private static final List<String> FEATURES = List.of("gc-hold", "stop-marker");
+    private static final List<String> FEATURES = List.of("gc-hold", "stop-marker", ENCRYPTION);
 
     private static final int BYTES_MAX = 256;
     private static final Pattern LINE =
@@ -61,6 +64,19 @@ public record StorageFormat(String backend, int version) {
      * @throws StorageException.Incompatible if it names a feature that this release lacks
      */
     public static Optional<StorageFormat> of(Path directory) throws IOException {
+        return withFeatures(directory)
+                .map(format ->
+                        new StorageFormat(format.backend.split(NEEDS, -1)[0], format.version));
+    }
+
+    /** Returns whether a directory's format names a feature. Throws what {@link #of} throws. */
+    public static boolean needs(Path directory, String feature) throws IOException {
+        return withFeatures(directory)
+                .filter(format -> format.backend.contains(NEEDS + feature))
+                .isPresent();
+    }
+
+    private static Optional<StorageFormat> withFeatures(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         String text;
         try {
@@ -88,7 +104,7 @@ public record StorageFormat(String backend, int version) {
                                 .formatted(directory, feature));
             }
         }
-        return Optional.of(new StorageFormat(names.get(0), Integer.parseInt(matcher.group(3))));
+        return Optional.of(new StorageFormat(matcher.group(2), Integer.parseInt(matcher.group(3))));
     }
 
     /** Durably writes this format to the directory's {@code FORMAT} file. */
@@ -96,6 +112,11 @@ public record StorageFormat(String backend, int version) {
         String text = "pd-storage " + backend + " " + version + " ";
         byte[] line = (text + crc(text) + "\n").getBytes(StandardCharsets.ISO_8859_1);
         DurableFiles.replace(directory.resolve(FILE), line);
+    }
+
+    /** Like {@link #write(Path)}, for a directory that needs a feature. */
+    public void write(Path directory, String feature) throws IOException {
+        new StorageFormat(backend + NEEDS + feature, version).write(directory);
     }
 
     private static String crc(String text) {
