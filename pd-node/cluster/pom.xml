@@ -18,6 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>storage-encryption</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-api-model</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -23,6 +23,11 @@
   <dependencies>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>storage-encryption</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>storage-api</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -52,6 +52,7 @@ public final class AuditApi {
             @Doc("the beginning of the request body") @Added String body,
             @Doc("the HTTP status; 0 if the request was recorded before it ran") @Added long status,
             @Doc("the beginning of the response body") @Added String result,
+            @Doc("the path of the resource whose fields were compared") @Omitted String subject,
             @Added List<Change> changes,
             @Omitted String summary,
             @Doc("the affected key ranges, in hex") @Nullable List<RuleApi.Range> ranges,

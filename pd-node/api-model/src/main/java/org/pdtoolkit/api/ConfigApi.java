@@ -5,6 +5,7 @@ import static org.pdtoolkit.api.Route.V1;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The settings of the cluster. */
 public final class ConfigApi {
@@ -60,11 +61,15 @@ public final class ConfigApi {
             @Added Security security,
             @Added Metric metric,
             @Named("pd-server") Server pdServer) {
-        /** Returns the method of encryption at rest, or an empty string. */
-        public String encryption() {
-            return security == null || security.encryption == null
-                    ? ""
-                    : security.encryption.method;
+        /** Returns the master key, or empty without encryption at rest. */
+        public Optional<MasterKey> masterKey() {
+            return security == null
+                            || security.encryption == null
+                            || List.of("", "plaintext").contains(security.encryption.method)
+                    ? Optional.empty()
+                    : Optional.of(
+                            Objects.requireNonNullElse(
+                                    security.encryption.masterKey, new MasterKey("", "")));
         }
 
         /** Returns the labels of the stores that must not have leaders. */
@@ -77,7 +82,12 @@ public final class ConfigApi {
     public record Security(@Added Encryption encryption) {}
 
     /** Encryption at rest. */
-    public record Encryption(@Added @Named("data-encryption-method") String method) {}
+    public record Encryption(
+            @Added @Named("data-encryption-method") String method,
+            @Added @Named("master-key") MasterKey masterKey) {}
+
+    /** Where the master key of the encryption comes from. */
+    public record MasterKey(@Added String type, @Added String path) {}
 
     /** The Prometheus gateway to which pd-server pushes its metrics. */
     public record Metric(@Added String address) {}

@@ -201,6 +201,7 @@ public final class RaftApi {
             List<String> storedPeerUrls,
             List<String> clientUrls,
             @Omitted String storageDamage,
+            @Omitted boolean encrypted,
             @Omitted String contested,
             @Nullable RegionLoad loading,
             @Added List<NewVoter> newVoters,

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.CommandLineReader.Flags;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.units.Secrets;
 
@@ -93,6 +94,23 @@ public final class ConfigLoader {
         }
         ConfigLoader loader = new ConfigLoader(new ConfigSources(flags, environment));
         return flags.version() ? loader.version() : loader.resolve(check);
+    }
+
+    /**
+     * Returns the encryption of the node with a configuration file, whatever its other options are.
+     *
+     * @throws StorageException.Incompatible if the file, these options or the key are unusable
+     */
+    public static Encryption encryptionOf(Path file, Map<String, String> environment) {
+        Flags flags = CommandLineReader.read(new String[] {"--config=" + file});
+        ConfigLoader loader = new ConfigLoader(new ConfigSources(flags, environment));
+        EncryptionKeys.ROWS.forEach(loader::parse);
+        NodeConfig config = new NodeConfig(loader.values, Map.of(), Map.of());
+        EncryptionKeys.check(config, loader.problems, new ArrayList<>());
+        if (!loader.problems.isEmpty()) {
+            throw new StorageException.Incompatible(printable(String.join("; ", loader.problems)));
+        }
+        return EncryptionKeys.read(config);
     }
 
     /** Returns the output of {@code --version}, which succeeds even if options are invalid. */
@@ -260,6 +278,8 @@ public final class ConfigLoader {
 
     /** Sets the defaults that are derived from other options, in dependency order. */
     private void derive() {
+        boolean encrypted = EncryptionKeys.isOn(new NodeConfig(values, Map.of(), Map.of()));
+        values.putIfAbsent(LogKeys.REDACT_INFO_LOG, Boolean.toString(encrypted));
         if (!values.containsKey(ConfigSchema.NAME)) {
             values.put(ConfigSchema.NAME, "pd-" + hostname());
         }

@@ -613,6 +613,7 @@ public final class ConfigSchema {
                     .register(LIST::add);
 
     static {
+        LIST.addAll(EncryptionKeys.ROWS);
         LIST.addAll(LogKeys.ROWS);
         LIST.addAll(EtcdKeys.ROWS);
         LIST.addAll(ProxyKeys.ROWS);

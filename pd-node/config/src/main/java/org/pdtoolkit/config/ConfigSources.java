@@ -351,17 +351,14 @@ final class ConfigSources {
     private void reportRemainingFileKeys(Map<String, String> content, String file) {
         Map<String, List<String>> ignored = new TreeMap<>();
         content.forEach((key, text) -> {
-            Optional<Effect> effect = UnimplementedOptions.ofFileKey(key);
             if (key.startsWith(LABEL_PREFIX) && !Restrictions.isNamedBy(key)) {
                 labels.put(key.substring(LABEL_PREFIX.length()), text);
-            } else if (effect.isEmpty() || Restrictions.isNamedBy(key)) {
+            } else if (!UnimplementedOptions.ignoresFileKey(key) || Restrictions.isNamedBy(key)) {
                 reportUnknownKey(key, text, file);
-            } else if (effect.get() == Effect.IGNORED) {
+            } else {
                 int dot = key.indexOf('.');
                 String table = dot < 0 ? "" : "[" + key.substring(0, dot) + "] ";
                 ignored.computeIfAbsent(table, t -> new ArrayList<>()).add(key.substring(dot + 1));
-            } else if (!UnimplementedOptions.isOff(key, text)) {
-                reportUnsupported(key, key + " in " + file, text);
             }
         });
         ignored.forEach((table, keys) ->

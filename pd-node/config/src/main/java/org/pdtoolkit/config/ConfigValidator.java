@@ -18,7 +18,9 @@ import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.FileAccess;
+import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.units.GoDuration;
 
 /**
@@ -101,6 +103,9 @@ final class ConfigValidator {
         if (allParsed(ConfigSchema.ENABLE_LOCAL_TSO, ConfigSchema.ZONE)) {
             checkLocalTsoZone();
         }
+        if (EncryptionKeys.ROWS.stream().noneMatch(broken::contains)) {
+            checkEncryption();
+        }
         new SecurityValidator(config, given, broken, problems, warnings).check();
         if (broken.isEmpty()) {
             new RestrictionValidator(config, spelling, problems).check();
@@ -131,6 +136,29 @@ final class ConfigValidator {
                 ConfigSchema.PEER_URLS,
                 ConfigSchema.ADVERTISE_PEER_URLS)) {
             bootstrap();
+        }
+    }
+
+    private void checkEncryption() {
+        int before = problems.size();
+        EncryptionKeys.check(config, problems, warnings);
+        if (problems.size() == before && config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
+            try {
+                Encryption encryption = EncryptionKeys.read(config);
+                if (allParsed(ConfigSchema.NAME, ConfigSchema.DATA_DIR)
+                        && !encryption.unlocks(config.dataDir())
+                        && encryption.isOn()
+                        && StorageFormat.of(config.dataDir()).isPresent()) {
+                    warnings.add(
+                            config.dataDir()
+                                    + " is not encrypted; before the next start, run 'pd-node"
+                                    + " storage convert --encrypt-with FILE'");
+                }
+            } catch (StorageException.Incompatible e) {
+                problems.add(e.getMessage());
+            } catch (StorageException | IOException e) {
+                warnings.add("cannot check the data directory's encryption: " + e.getMessage());
+            }
         }
     }
 

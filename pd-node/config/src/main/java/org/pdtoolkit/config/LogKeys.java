@@ -45,7 +45,7 @@ final class LogKeys {
     static final ConfigKey<String> REDACT_INFO_LOG =
             key("redact-info-log", ConfigType.choice("false", "true", "marker"), Group.LOG)
                     .inFile("security.redact-info-log")
-                    .defaults("false")
+                    .derived("<true with encryption, else false>")
                     .doc(
                             "Redact user data, such as region keys, in the log. With"
                                     + " true, the data is replaced by a question mark. With"

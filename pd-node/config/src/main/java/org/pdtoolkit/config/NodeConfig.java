@@ -20,6 +20,7 @@ import org.pdtoolkit.config.DiscoverySettings.Srv;
 import org.pdtoolkit.config.DiscoverySettings.Timeouts;
 import org.pdtoolkit.config.DiscoverySettings.TokenUrl;
 import org.pdtoolkit.config.DiscoverySettings.Transport;
+import org.pdtoolkit.member.disk.StorageChoice;
 
 /**
  * The validated configuration of a node. Immutable and thread-safe.
@@ -521,6 +522,15 @@ public final class NodeConfig {
     /** Returns the log format: {@code text} or {@code json}. */
     public String logFormat() {
         return get(LogKeys.LOG_FORMAT).equals("json") ? "json" : "text";
+    }
+
+    /**
+     * Returns the backend, its options and its encryption. Reads the master key.
+     *
+     * @throws org.pdtoolkit.storage.StorageException.Incompatible if the key cannot be read
+     */
+    public StorageChoice storageChoice() {
+        return new StorageChoice(storage(), storageOptions(), EncryptionKeys.read(this));
     }
 
     /**

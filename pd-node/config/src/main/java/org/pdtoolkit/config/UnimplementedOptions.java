@@ -12,8 +12,8 @@ import java.util.TreeSet;
  * that existing command lines and files still work.
  *
  * <p>An option that does not affect security is accepted with a warning. A security option, such as
- * {@code auto-tls} or encryption at rest, is rejected unless it is disabled, because ignoring it
- * would make the node less secure than the user requested.
+ * {@code auto-tls}, is rejected unless it is disabled, because ignoring it would make the node less
+ * secure than the user requested.
  *
  * <p>The names come from the help of etcd 3.4 to 3.6 and the configuration types of pd-server 8.
  */
@@ -103,9 +103,6 @@ public final class UnimplementedOptions {
     /** The unsupported security flags that matter only if a listener uses TLS. */
     private static final Set<String> ONLY_WITH_TLS = Set.of("auto-tls", "peer-auto-tls");
 
-    private static final Map<String, List<String>> PD_SECURITY_KEYS =
-            Map.of("security.encryption.data-encryption-method", List.of("plaintext"));
-
     /** Pairs of a deprecated top-level PD key and its replacement, which wins if both are set. */
     static final List<String[]> PD_DEPRECATED_KEYS =
             List.of(
@@ -137,7 +134,7 @@ public final class UnimplementedOptions {
                             "log-rotate compression is-buffered buffer-size"
                                     + " buffer-flush-interval"),
                     Map.entry("security.encryption", "data-key-rotation-period"),
-                    Map.entry("security.encryption.master-key", "*"),
+                    Map.entry("security.encryption.master-key", "endpoint key-id region"),
                     Map.entry("pd-server", "trace-region-flow"),
                     Map.entry(
                             "schedule",
@@ -178,14 +175,8 @@ public final class UnimplementedOptions {
         return known ? Optional.of(Effect.IGNORED) : Optional.empty();
     }
 
-    /**
-     * Returns how an unimplemented pd-server file key is handled, or empty if the key is not
-     * listed.
-     */
-    static Optional<Effect> ofFileKey(String dotted) {
-        if (PD_SECURITY_KEYS.containsKey(dotted)) {
-            return Optional.of(Effect.REFUSED);
-        }
+    /** Returns whether a key of pd-server's file is accepted with a warning. */
+    static boolean ignoresFileKey(String dotted) {
         String table = dotted;
         while (!table.isEmpty()) {
             int dot = table.lastIndexOf('.');
@@ -194,10 +185,10 @@ public final class UnimplementedOptions {
             List<String> keys = List.of(PD_KEYS.getOrDefault(table, "").split(" "));
             boolean direct = dotted.equals(table.isEmpty() ? inner : table + "." + inner);
             if (keys.contains("*") || (direct && keys.contains(inner))) {
-                return Optional.of(Effect.IGNORED);
+                return true;
             }
         }
-        return Optional.empty();
+        return false;
     }
 
     /**
@@ -205,14 +196,12 @@ public final class UnimplementedOptions {
      * setting exists.
      */
     static boolean isClusterSetting(String dotted) {
-        return CLUSTER_SETTINGS.contains(dotted.split("\\.", 2)[0]) && ofFileKey(dotted).isEmpty();
+        return CLUSTER_SETTINGS.contains(dotted.split("\\.", 2)[0]) && !ignoresFileKey(dotted);
     }
 
     /** Returns whether the value disables a {@link Effect#REFUSED} option. */
     static boolean isOff(String key, String value) {
-        List<String> off =
-                PD_SECURITY_KEYS.getOrDefault(
-                        key, ETCD_SECURITY_FLAGS.get(withoutExperimentalPrefix(key)));
+        List<String> off = ETCD_SECURITY_FLAGS.get(withoutExperimentalPrefix(key));
         return value.isEmpty() || (off != null && off.contains(value));
     }
 

@@ -76,7 +76,7 @@ class ConfigSchemaTest {
             // Exempt the metric section of the file, in which some keys are implemented
             // and the others are ignored.
             boolean partly = key.startsWith("metric");
-            assertTrue(UnimplementedOptions.ofFileKey(key).isEmpty() || partly, key);
+            assertTrue(!UnimplementedOptions.ignoresFileKey(key) || partly, key);
         }
     }
 

@@ -9,17 +9,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.WatchedFiles;
 
 /**
- * Checks that a running member's data directory is in place, and restores {@code LOCK} and {@code
- * FORMAT}, which hold no data. Thread-safe.
+ * Checks that a running member's data directory is in place, and restores {@code LOCK}, {@code
+ * FORMAT} and the wrapped data key, which do not change while it runs. Thread-safe.
  */
 final class DirectoryKeeper implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(DirectoryKeeper.class);
@@ -32,7 +36,8 @@ final class DirectoryKeeper implements AutoCloseable {
     // Each is null if the file did not exist at the start.
     private BasicFileAttributes directoryAtStart;
     private BasicFileAttributes lockAtStart;
-    private byte[] formatContent;
+
+    private final Map<Path, byte[]> fixedFiles = new LinkedHashMap<>();
 
     // The lock file that replaces the backend's own, or null.
     private FileChannel newLock;
@@ -50,7 +55,11 @@ final class DirectoryKeeper implements AutoCloseable {
         try {
             directoryAtStart = WatchedFiles.attributes(directory).orElse(null);
             lockAtStart = WatchedFiles.attributes(lock).orElse(null);
-            formatContent = Files.exists(format) ? Files.readAllBytes(format) : null;
+            for (Path file : List.of(directory.resolve(Encryption.KEY_FILE), format)) {
+                if (Files.exists(file)) {
+                    fixedFiles.put(file, Files.readAllBytes(file));
+                }
+            }
         } catch (IOException e) {
             LOG.warn("the loss of {} may not be noticed: {}", directory, e.toString());
         }
@@ -81,9 +90,11 @@ final class DirectoryKeeper implements AutoCloseable {
             }
             lockAgain();
         }
-        if (formatContent != null && WatchedFiles.attributes(format).isEmpty()) {
-            DurableFiles.replace(format, formatContent);
-            LOG.warn("{} was deleted, and is written again", format);
+        for (Map.Entry<Path, byte[]> file : fixedFiles.entrySet()) {
+            if (WatchedFiles.attributes(file.getKey()).isEmpty()) {
+                DurableFiles.replace(file.getKey(), file.getValue());
+                LOG.warn("{} was deleted, and is written again", file.getKey());
+            }
         }
     }
 

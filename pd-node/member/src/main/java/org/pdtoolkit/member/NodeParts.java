@@ -138,7 +138,9 @@ final class NodeParts {
         LeaseIds leaseIds = new LeaseIds(identity.memberId(), environment.wallMillis());
         kv = new KvService(context, consensus, apply, machine, state, leaseIds);
         etcd = kv.waitingForLeader();
-        maintenance = new NodeMaintenance(ordered, machine, state, apply);
+        maintenance =
+                new NodeMaintenance(
+                        ordered, machine, state, apply, options.storage().encryption().isOn());
         corruption.connect(kv);
         publication = new MemberPublisher(context, options, decision, membership, state, kv);
         quota = storeQuota(ordered);

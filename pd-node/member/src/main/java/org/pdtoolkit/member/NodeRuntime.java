@@ -42,6 +42,7 @@ import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.raft.Role;
 import org.pdtoolkit.storage.RegionStore;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 /**
  * One member of the Raft group with its replicated store. Opens the storage, connects to the peers
@@ -330,6 +331,11 @@ public final class NodeRuntime implements AutoCloseable {
     /** Returns the local region store, which stays open until this member is closed. */
     public RegionStore regionStore() {
         return parts.storage.regions();
+    }
+
+    /** Returns the cipher for the files that this member keeps beside its storage. */
+    public RecordCipher cipher() {
+        return RecordCipher.of(parts.storage);
     }
 
     public RuntimeOptions options() {

@@ -39,6 +39,7 @@ final class HistoryWiring implements Wiring {
         files =
                 new FileHistory(
                         config.dataDir(),
+                        node.runtime().cipher(),
                         new FileHistory.Limits(
                                 config.historySizeBytes(), config.historyRetentionMillis()),
                         new StoredClusterId(node.runtime().kv()),

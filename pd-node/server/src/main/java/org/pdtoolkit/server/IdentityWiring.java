@@ -16,6 +16,7 @@ import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.pdapi.grpc.member.NewVoters;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.driver.PlacementDriver;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 /** Wires up what a member reports about itself, and the voters that it has seen arrive. */
 final class IdentityWiring implements Wiring {
@@ -85,6 +86,7 @@ final class IdentityWiring implements Wiring {
                         .toList(),
                 NodeAddresses.strings(node.config().advertiseClientUrls()),
                 consensus.storageDamage().orElse(""),
+                runtime.cipher() != RecordCipher.NONE,
                 consensus.rival().orElse(""),
                 consensus.memberState() == MemberState.LOADING
                         ? new RaftApi.RegionLoad(

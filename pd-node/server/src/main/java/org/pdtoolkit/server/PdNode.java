@@ -18,7 +18,6 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.PeerStatus;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.NodeRuntime;
-import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.peer.PeerTransport;
 import org.pdtoolkit.member.start.CompactionPolicy;
@@ -207,7 +206,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 config.name(),
                 Version.etcdJson(),
                 config.dataDir(),
-                new StorageChoice(config.storage(), config.storageOptions()),
+                config.storageChoice(),
                 NodeAddresses.addresses(config.peerUrls()),
                 NodeAddresses.strings(config.advertisePeerUrls()),
                 NodeAddresses.strings(config.advertiseClientUrls()),

@@ -75,7 +75,7 @@ final class StartChecks {
      */
     static void storage(NodeConfig config) {
         dataDirectory(config);
-        StorageChoice choice = new StorageChoice(config.storage(), config.storageOptions());
+        StorageChoice choice = config.storageChoice();
         try {
             choice.tryIn(FileAccess.nearestExisting(config.dataDir()));
         } catch (IOException e) {

@@ -17,6 +17,7 @@ import org.pdtoolkit.wire.JsonTree;
  * @param status the HTTP status, or a gRPC status's equivalent; 0 if the request is recorded before
  *     it runs
  * @param result the beginning of the response body
+ * @param subject the path of the resource that {@code changes} are about, or an empty string
  * @param note why this record is incomplete, or the number of denials that were skipped before it
  * @param tidb see {@link TidbCallers#find}
  */
@@ -24,25 +25,28 @@ public record AuditRecord(
         Request request,
         long status,
         String result,
+        String subject,
         List<FieldChange> changes,
         String note,
         ChangeSummary summary,
         String tidb) {
     public AuditRecord {
         result = AuditSecrets.hideInResult(result);
+        subject = AuditSecrets.hideInTarget(subject);
     }
 
-    /** Creates a record without a summary or a TiDB server. */
+    /** Creates a record without a subject, a summary or a TiDB server. */
     public AuditRecord(
             Request request, long status, String result, List<FieldChange> changes, String note) {
-        this(request, status, result, changes, note, ChangeSummary.NONE, "");
+        this(request, status, result, "", changes, note, ChangeSummary.NONE, "");
     }
 
     /** Returns a copy that names the caller's TiDB servers. */
     public AuditRecord withTidb(String servers) {
         return servers.equals(tidb)
                 ? this
-                : new AuditRecord(request, status, result, changes, note, summary, servers);
+                : new AuditRecord(
+                        request, status, result, subject, changes, note, summary, servers);
     }
 
     /**
@@ -127,6 +131,7 @@ public record AuditRecord(
                         request.body(),
                         status,
                         result,
+                        subject,
                         changes.stream().map(FieldChange::toApi).toList(),
                         Secrets.hideInUrls(summary.text()),
                         summary.text().isEmpty() ? null : ranges,

@@ -15,6 +15,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.TimeSource;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 /**
  * The {@link History} in a member's data directory. Appends go to a queue, which the "history"
@@ -41,6 +42,7 @@ public final class FileHistory implements History {
     public record Limits(long sizeBytes, long retentionMillis) {}
 
     private final Path dataDir;
+    private final RecordCipher cipher;
     private final Limits limits;
     private final LongSupplier clusterId;
     private final TimeSource clock;
@@ -64,17 +66,24 @@ public final class FileHistory implements History {
      *
      * @param clusterId returns PD's cluster id, or 0 while it is unknown; may block
      */
-    public FileHistory(Path dataDir, Limits limits, LongSupplier clusterId, TimeSource clock) {
-        this(dataDir, limits, clusterId, clock, () -> freeBytes(dataDir));
+    public FileHistory(
+            Path dataDir,
+            RecordCipher cipher,
+            Limits limits,
+            LongSupplier clusterId,
+            TimeSource clock) {
+        this(dataDir, cipher, limits, clusterId, clock, () -> freeBytes(dataDir));
     }
 
     FileHistory(
             Path dataDir,
+            RecordCipher cipher,
             Limits limits,
             LongSupplier clusterId,
             TimeSource clock,
             LongSupplier freeBytes) {
         this.dataDir = dataDir;
+        this.cipher = cipher;
         this.limits = limits;
         this.clusterId = clusterId;
         this.clock = clock;
@@ -145,7 +154,7 @@ public final class FileHistory implements History {
                 buffer = ByteBuffer.allocate((int) (segment.bytes() + segment.bytes() / 8));
             }
             SegmentFormat.Reader reader =
-                    (time, offset, payload) -> {
+                    (time, offset, end, payload) -> {
                         if (time >= since && time <= until) {
                             visitor.visit(time, segment.number() << Integer.SIZE | offset, payload);
                         }
@@ -193,6 +202,7 @@ public final class FileHistory implements History {
         return new SegmentDirectory(
                 path,
                 id,
+                cipher,
                 limits.sizeBytes(),
                 stream -> retentions.getOrDefault(stream, limits.retentionMillis()),
                 freeBytes,

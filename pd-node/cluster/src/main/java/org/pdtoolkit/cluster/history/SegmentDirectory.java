@@ -24,6 +24,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.history.AppendQueue.Entry;
 import org.pdtoolkit.cluster.history.Coverage.Cause;
 import org.pdtoolkit.cluster.history.Coverage.Gap;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
 
@@ -47,7 +48,7 @@ final class SegmentDirectory {
     private static final Logger LOG = LogManager.getLogger(SegmentDirectory.class);
     private static final int SEGMENT_BYTES_MAX = 4 << 20;
     private static final int FRAME_BYTES_MAX =
-            SegmentFormat.HEADER_BYTES + History.RECORD_BYTES_MAX;
+            SegmentFormat.OVERHEAD_BYTES_MAX + History.RECORD_BYTES_MAX;
 
     /** Segments are deleted whole, so each holds at most this fraction of a limit. */
     private static final int SEGMENTS_PER_LIMIT = 16;
@@ -62,6 +63,7 @@ final class SegmentDirectory {
 
     private final Path path;
     private final long clusterId;
+    private final RecordCipher cipher;
     private final long sizeBytes;
     private final ToLongFunction<HistoryStream> retentionMillis;
     private final LongSupplier freeBytes;
@@ -76,12 +78,14 @@ final class SegmentDirectory {
     SegmentDirectory(
             Path path,
             long clusterId,
+            RecordCipher cipher,
             long sizeBytes,
             ToLongFunction<HistoryStream> retentionMillis,
             LongSupplier freeBytes,
             HistoryStats stats) {
         this.path = path;
         this.clusterId = clusterId;
+        this.cipher = cipher;
         this.sizeBytes = sizeBytes;
         this.retentionMillis = retentionMillis;
         this.freeBytes = freeBytes;
@@ -154,8 +158,7 @@ final class SegmentDirectory {
             long length = Files.size(file);
             if (length > known.bytes()) {
                 ByteBuffer content =
-                        ByteBuffer.allocate(
-                                (int) Math.min(length, SEGMENT_BYTES_MAX + FRAME_BYTES_MAX));
+                        ByteBuffer.allocate((int) Math.min(length, SegmentFormat.FILE_BYTES_MAX));
                 fill(file, content);
                 Segment found = withRecordsOf(known, content.flip());
                 if (found.bytes() > 0) {
@@ -175,14 +178,13 @@ final class SegmentDirectory {
 
     private Segment withRecordsOf(Segment known, ByteBuffer content) {
         Segment[] found = {known};
-        new SegmentFormat(clusterId)
+        new SegmentFormat(clusterId, cipher)
                 .read(
                         known,
                         content,
-                        (time, offset, payload) -> {
+                        (time, offset, end, payload) -> {
                             if (offset >= known.bytes()) {
-                                found[0] =
-                                        found[0].with(time, payload.limit(), index.runningMillis());
+                                found[0] = found[0].with(time, end, index.runningMillis());
                             }
                         });
         return found[0];
@@ -210,7 +212,7 @@ final class SegmentDirectory {
         } catch (IOException e) {
             LOG.debug("cannot read the history file {}: {}", segment.fileName(), e.toString());
         }
-        return new SegmentFormat(clusterId).read(segment, buffer.flip(), reader);
+        return new SegmentFormat(clusterId, cipher).read(segment, buffer.flip(), reader);
     }
 
     /**
@@ -291,11 +293,11 @@ final class SegmentDirectory {
         Segment before = appendTarget(stream, entries.get(0));
         long wanted = 0;
         for (Entry entry : entries) {
-            wanted += SegmentFormat.HEADER_BYTES + entry.payload().size();
+            wanted += SegmentFormat.OVERHEAD_BYTES_MAX + entry.payload().size();
         }
         ByteBuffer out =
                 ByteBuffer.allocate((int) Math.min(wanted, segmentBytes(stream) + FRAME_BYTES_MAX));
-        SegmentFormat format = new SegmentFormat(clusterId);
+        SegmentFormat format = new SegmentFormat(clusterId, cipher);
         Segment after = before;
         int count = 0;
         while (count < entries.size() && accepts(after, entries.get(count))) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 /**
  * Writes and reads the records of one segment file. The file is a sequence of records:
@@ -18,32 +19,40 @@ import org.pdtoolkit.bytes.Bytes;
  * </pre>
  *
  * <p>A record is valid only at its own place, so a reader can search for the next record after
- * damage without mistaking a payload, or another cluster's file, for one.
+ * damage without mistaking a payload, or another cluster's file, for one. On an encrypted member,
+ * the payload is encrypted for that place and time.
  *
  * <p>Not thread-safe.
  */
 final class SegmentFormat {
     static final int HEADER_BYTES = 20;
+    static final int OVERHEAD_BYTES_MAX = HEADER_BYTES + RecordCipher.OVERHEAD_BYTES;
+
+    /** More than a full segment of small records has after its conversion to encryption. */
+    static final int FILE_BYTES_MAX = 16 << 20;
 
     private static final int TIME = 4;
     private static final int PAYLOAD_CRC = 12;
     private static final int HEADER_CRC = 16;
 
     private final long clusterId;
+    private final RecordCipher cipher;
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer place = ByteBuffer.allocate(3 * Long.BYTES);
 
     /** Receives the valid records of a file. */
     interface Reader {
-        void read(long timeMillis, int offset, ByteBuffer payload);
+        void read(long timeMillis, int offset, int end, ByteBuffer payload);
     }
 
-    SegmentFormat(long clusterId) {
+    SegmentFormat(long clusterId, RecordCipher cipher) {
+        this.cipher = cipher;
         this.clusterId = clusterId;
     }
 
     /** Appends to a heap buffer the record that will follow the last record of the segment. */
-    void write(ByteBuffer out, Segment segment, long timeMillis, Bytes payload) {
+    void write(ByteBuffer out, Segment segment, long timeMillis, Bytes content) {
+        Bytes payload = cipher.encrypt(content, cipherPlace(segment, segment.bytes(), timeMillis));
         int start = out.position();
         out.putInt(payload.size()).putLong(timeMillis).putLong(0);
         payload.copyTo(out);
@@ -60,7 +69,7 @@ final class SegmentFormat {
      */
     List<Coverage.Gap> read(Segment segment, ByteBuffer content, Reader reader) {
         List<Coverage.Gap> gaps = new ArrayList<>();
-        ByteBuffer payload = content.asReadOnlyBuffer();
+        ByteBuffer view = content.asReadOnlyBuffer();
         long previous = segment.since();
         int expected = 0;
         int offset = 0;
@@ -71,11 +80,18 @@ final class SegmentFormat {
                 continue;
             }
             long time = content.getLong(offset + TIME);
+            int end = offset + HEADER_BYTES + length;
+            ByteBuffer payload =
+                    decrypt(view.limit(end).position(offset + HEADER_BYTES), segment, offset, time);
+            if (payload == null) {
+                offset = end;
+                continue;
+            }
             if (offset != expected) {
                 gaps.add(damage(segment, previous, time));
             }
-            expected = offset + HEADER_BYTES + length;
-            reader.read(time, offset, payload.limit(expected).position(offset + HEADER_BYTES));
+            expected = end;
+            reader.read(time, offset, end, payload);
             previous = time;
             offset = expected;
         }
@@ -83,6 +99,27 @@ final class SegmentFormat {
             gaps.add(damage(segment, previous, segment.until()));
         }
         return gaps;
+    }
+
+    /** Returns the content of a record, or null if it fails authentication. */
+    private ByteBuffer decrypt(ByteBuffer stored, Segment segment, int offset, long time) {
+        if (cipher == RecordCipher.NONE) {
+            return stored;
+        }
+        byte[] record = new byte[stored.remaining()];
+        stored.get(record);
+        Bytes content = cipher.decrypt(Bytes.wrap(record), cipherPlace(segment, offset, time));
+        return content == null ? null : content.asByteBuffer();
+    }
+
+    private byte[] cipherPlace(Segment segment, long offset, long time) {
+        return ByteBuffer.allocate(1 + 4 * Long.BYTES)
+                .put((byte) 'H')
+                .putLong(clusterId)
+                .putLong(segment.number())
+                .putLong(offset)
+                .putLong(time)
+                .array();
     }
 
     /** Returns a span that includes every record that was between two others. */

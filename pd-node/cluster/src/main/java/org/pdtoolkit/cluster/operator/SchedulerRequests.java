@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.operator;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -10,6 +11,7 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.checker.Checker;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
+import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.units.PdRelease;
@@ -110,6 +112,25 @@ public final class SchedulerRequests {
     public CompletableFuture<Object> config(String name) {
         return cluster.query(
                 state -> state.schedulers().get(PdRelease.currentSchedulerName(name)).apiConfig());
+    }
+
+    /**
+     * Like {@link #config}, but with the stored load priorities, in place of the substitutes that
+     * the hot region scheduler shows until it has run.
+     */
+    public CompletableFuture<Object> storedConfig(String name) {
+        return cluster.query(state -> {
+            Scheduler scheduler = state.schedulers().get(PdRelease.currentSchedulerName(name));
+            if (!(scheduler.apiConfig() instanceof Map<?, ?> shown)) {
+                return scheduler.apiConfig();
+            }
+            Map<Object, Object> config = new LinkedHashMap<>(shown);
+            config.replaceAll((key, value) ->
+                    key.toString().endsWith("-priorities")
+                            ? scheduler.config().get(key.toString())
+                            : value);
+            return config;
+        });
     }
 
     public CompletableFuture<String> configure(String name, SchedulerOptions options) {

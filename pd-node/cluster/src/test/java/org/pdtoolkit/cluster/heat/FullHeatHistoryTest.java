@@ -22,6 +22,7 @@ import org.pdtoolkit.schedule.heat.HeatRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.schedule.region.EncodedKey;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 /**
  * Queries a week of samples, and prints its size and the time of the query. Each sample divides a
@@ -45,6 +46,7 @@ class FullHeatHistoryTest {
         FileHistory files =
                 new FileHistory(
                         dataDir,
+                        RecordCipher.NONE,
                         new FileHistory.Limits(256 << 20, WEEK_MINUTES * MINUTE),
                         () -> 7,
                         clock);

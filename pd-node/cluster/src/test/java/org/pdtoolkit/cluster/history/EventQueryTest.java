@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.support.ManualClock;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 class EventQueryTest {
     @TempDir Path dataDir;
@@ -25,7 +26,14 @@ class EventQueryTest {
     @BeforeEach
     void open() {
         FileHistory.Limits limits = new FileHistory.Limits(16 << 20, 1_000);
-        history = new FileHistory(dataDir, limits, () -> 1, new ManualClock(), () -> 1L << 40);
+        history =
+                new FileHistory(
+                        dataDir,
+                        RecordCipher.NONE,
+                        limits,
+                        () -> 1,
+                        new ManualClock(),
+                        () -> 1L << 40);
     }
 
     private HistoryEvent record(long time, EventKind kind, String text) {

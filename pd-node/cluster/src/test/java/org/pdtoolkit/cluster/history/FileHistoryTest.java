@@ -25,6 +25,7 @@ import org.pdtoolkit.cluster.history.Coverage.Cause;
 import org.pdtoolkit.cluster.history.Coverage.Gap;
 import org.pdtoolkit.cluster.history.Coverage.Period;
 import org.pdtoolkit.cluster.support.ManualClock;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 /** Runs on real files in virtual time. To open a history without closing the last is a crash. */
 class FileHistoryTest {
@@ -51,6 +52,7 @@ class FileHistoryTest {
         history =
                 new FileHistory(
                         dataDir,
+                        RecordCipher.NONE,
                         new FileHistory.Limits(size, 7 * DAY),
                         () -> clusterId,
                         clock,

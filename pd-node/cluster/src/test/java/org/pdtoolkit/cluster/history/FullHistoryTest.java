@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.support.ManualClock;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 
 /** Queries a week of operators that overflows its share, and prints the time of each query. */
 @Tag("long")
@@ -31,7 +32,12 @@ class FullHistoryTest {
 
     private FileHistory open() {
         return new FileHistory(
-                dataDir, new FileHistory.Limits(SIZE, WEEK), () -> 7, clock, () -> Long.MAX_VALUE);
+                dataDir,
+                RecordCipher.NONE,
+                new FileHistory.Limits(SIZE, WEEK),
+                () -> 7,
+                clock,
+                () -> Long.MAX_VALUE);
     }
 
     @Test

@@ -33,6 +33,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 
@@ -83,7 +84,7 @@ class HotRegionStorageTest {
         }
         kv.with(MemoryKv.ROOT + KeyPath.CLUSTER, "bootstrapped");
         FileHistory.Limits limits = new FileHistory.Limits(64 << 20, DAY);
-        files = new FileHistory(folder, limits, () -> 7, clock);
+        files = new FileHistory(folder, RecordCipher.NONE, limits, () -> 7, clock);
         history = new HotRegionStorage(cluster, kv, files, folder, clock, Runnable::run);
     }
 

@@ -18,6 +18,7 @@ public final class ContentEncoder implements ContentSink {
     private final DataOutputStream out;
     private final MessageDigest digest = ContentFormat.sha256();
     private boolean digesting = true;
+    private int versionWithoutRegions = ContentFormat.VERSION;
     private ByteBuffer block = ByteBuffer.allocate(2 * ContentFormat.BLOCK_BYTES);
     private int type = ContentFormat.LOG;
     private boolean begun;
@@ -43,6 +44,13 @@ public final class ContentEncoder implements ContentSink {
         return encoder;
     }
 
+    /** Returns an encoder for the snapshot of an encrypted member. */
+    static ContentEncoder fromEncrypted(OutputStream out) {
+        ContentEncoder encoder = new ContentEncoder(out);
+        encoder.versionWithoutRegions = ContentFormat.VERSION_FROM_ENCRYPTED;
+        return encoder;
+    }
+
     /** Returns the SHA-256 digest of the encoded stream in hex. Available after {@link #end}. */
     public String sha256() {
         return sha256;
@@ -51,7 +59,7 @@ public final class ContentEncoder implements ContentSink {
     @Override
     public void log(LogHead head) throws IOException {
         ByteBuffer start = ByteBuffer.allocate(ContentFormat.MAGIC.length + Integer.BYTES);
-        int version = head.regions() ? ContentFormat.VERSION_WITH_REGIONS : ContentFormat.VERSION;
+        int version = head.regions() ? ContentFormat.VERSION_WITH_REGIONS : versionWithoutRegions;
         write(start.put(ContentFormat.MAGIC).putInt(version).array());
         Bytes metadata = head.metadata().orElse(Bytes.EMPTY);
         record(ContentFormat.LOG, 1 + 4 + metadata.size() + 5 * Long.BYTES);

@@ -21,8 +21,9 @@ import java.security.NoSuchAlgorithmException;
  * </pre>
  *
  * <p>The version is 2 if there are regions and 1 otherwise, so that older programs can still read
- * an export without regions. Blocks appear in the order below. {@code bytes} is a length (4)
- * followed by that many bytes.
+ * an export without regions. Version 3 has the blocks of version 1, and marks the snapshot of an
+ * encrypted member, of which the tools keep no plain copy unless they are asked to. Blocks appear
+ * in the order below. {@code bytes} is a length (4) followed by that many bytes.
  *
  * <ul>
  *   <li>1 log, once: whether there is metadata (1), metadata (bytes, empty if not), term (8), vote
@@ -47,6 +48,7 @@ public final class ContentFormat {
     public static final byte[] MAGIC = {'P', 'D', 'E', 'X', 'P', 'O', 'R', 'T'};
     public static final int VERSION = 1;
     public static final int VERSION_WITH_REGIONS = 2;
+    public static final int VERSION_FROM_ENCRYPTED = 3;
     public static final int BLOCK_BYTES = 64 << 10;
 
     public static final int LOG = 1;

@@ -37,10 +37,16 @@ public final class SnapshotFormat {
     /**
      * Writes the store's data and the padding, using bounded memory. The same data always produces
      * the same bytes.
+     *
+     * @param fromEncrypted whether to mark the snapshot as that of an encrypted member
      */
-    public static void write(OrderedStore.View view, OutputStream target) throws IOException {
+    public static void write(OrderedStore.View view, boolean fromEncrypted, OutputStream target)
+            throws IOException {
         CountingStream out = new CountingStream(target);
-        write(view, new ContentEncoder(out), out);
+        write(
+                view,
+                fromEncrypted ? ContentEncoder.fromEncrypted(out) : new ContentEncoder(out),
+                out);
     }
 
     private static void write(OrderedStore.View view, ContentEncoder encoder, CountingStream out)

@@ -8,17 +8,27 @@ import java.util.TreeMap;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.Directories;
 
 /**
- * A storage backend and its options.
+ * A storage backend, its options, and the encryption around it.
  *
  * @param backend name of the provider
  * @param options values for {@link StorageProvider#options}; missing options use their defaults
  */
-public record StorageChoice(String backend, Map<String, String> options) {
+public record StorageChoice(String backend, Map<String, String> options, Encryption encryption) {
     public StorageChoice {
         options = Map.copyOf(options);
+    }
+
+    /** Creates a choice without encryption. */
+    public StorageChoice(String backend, Map<String, String> options) {
+        this(backend, options, Encryption.OFF);
+    }
+
+    public StorageChoice with(Encryption other) {
+        return new StorageChoice(backend, options, other);
     }
 
     /** Returns the backend with its default options. */
@@ -38,16 +48,16 @@ public record StorageChoice(String backend, Map<String, String> options) {
     /**
      * Opens the data directory.
      *
-     * <p>Throws {@link StorageException.Incompatible} if the backend is missing or unsuitable. For
-     * other errors see {@link StorageProvider#open}.
+     * <p>Throws {@link StorageException.Incompatible} if the backend is missing or unsuitable, or
+     * the encryption does not match. For other errors see {@link StorageProvider#open}.
      */
     public Storage open(Path directory) {
-        return provider().open(directory, options);
+        return encryption.open(provider(), directory, options);
     }
 
     /** Like {@link #open}, but see {@link StorageProvider#openUnchanged}. */
     public Storage openUnchanged(Path directory) {
-        return provider().openUnchanged(directory, options);
+        return encryption.openUnchanged(provider(), directory, options);
     }
 
     /**

@@ -23,13 +23,19 @@ public final class NodeMaintenance implements Maintenance {
     private final KvMachine machine;
     private final GroupState state;
     private final ApplyLoop apply;
+    private final boolean encrypted;
 
     public NodeMaintenance(
-            OrderedStore store, KvMachine machine, GroupState state, ApplyLoop apply) {
+            OrderedStore store,
+            KvMachine machine,
+            GroupState state,
+            ApplyLoop apply,
+            boolean encrypted) {
         this.store = store;
         this.machine = machine;
         this.state = state;
         this.apply = apply;
+        this.encrypted = encrypted;
     }
 
     @Override
@@ -101,7 +107,7 @@ public final class NodeMaintenance implements Maintenance {
         OrderedStore.View view = store.view();
         boolean ready = false;
         try {
-            Image image = new ViewImage(view, SnapshotFormat.size(view));
+            Image image = new ViewImage(view, SnapshotFormat.size(view), encrypted);
             ready = true;
             return image;
         } catch (IOException e) {
@@ -113,11 +119,12 @@ public final class NodeMaintenance implements Maintenance {
         }
     }
 
-    private record ViewImage(OrderedStore.View view, long bytes) implements Image {
+    private record ViewImage(OrderedStore.View view, long bytes, boolean encrypted)
+            implements Image {
         @Override
         public void writeTo(ChunkConsumer target) {
             try {
-                SnapshotFormat.write(view, new PieceStream(target));
+                SnapshotFormat.write(view, encrypted, new PieceStream(target));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

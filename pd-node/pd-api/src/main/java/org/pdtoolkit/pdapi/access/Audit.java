@@ -5,6 +5,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.pdtoolkit.cluster.access.AuditRecord;
 import org.pdtoolkit.cluster.access.AuditRecord.FieldChange;
@@ -36,8 +38,8 @@ import org.pdtoolkit.wire.JsonTree;
  *
  * <p>To find the changes, this class reads the resource that a request modifies (its
  * <i>subject</i>) before and after the request. The route names the resource's GET endpoint under
- * {@code changes} in {@code endpoints.txt}. An endpoint may also attach a {@link
- * ChangeSummary.Source} to its response.
+ * {@code changes} in {@code endpoints.txt}, and under {@code also} a second one that the request
+ * changes with it. An endpoint may also attach a {@link ChangeSummary.Source} to its response.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -121,6 +123,9 @@ public final class Audit {
                 : endpoint.get();
     }
 
+    /** The two resources of a request at one time. Each is null if it does not exist. */
+    private record State(Object subject, Object also) {}
+
     private final class Request {
         private final Router router;
         private final HttpCall call;
@@ -141,7 +146,10 @@ public final class Audit {
          */
         private String subjectTarget;
 
-        private Object before;
+        /** The route's {@code also} entry: a name for its fields, a GET path and a condition. */
+        private final String[] also;
+
+        private State before;
         private String note = "";
 
         Request(Router router, HttpCall call, ApiRoute route) {
@@ -149,6 +157,7 @@ public final class Audit {
             this.call = call;
             this.route = route;
             subject = route.details().getOrDefault("changes", "").split(" ");
+            also = route.details().getOrDefault("also", "").split(" ");
             request = describe(call, beginning(call.body()));
         }
 
@@ -158,10 +167,10 @@ public final class Audit {
             boolean removal = route.group().equals("members") && route.method().equals("DELETE");
             CompletionStage<Void> begun =
                     removal
-                            ? store(0, "begun", List.of())
+                            ? store(request, 0, "begun", List.of(), "")
                             : CompletableFuture.completedFuture(null);
             CompletionStage<HttpReply> response =
-                    begun.thenCompose(stored -> readSubject())
+                    begun.thenCompose(stored -> readState())
                             .thenAccept(state -> before = state)
                             .thenComposeAsync(read -> endpoint.get(), endpointExecutor());
             return response.exceptionally(FailureReplies::failed)
@@ -190,8 +199,8 @@ public final class Audit {
                 return CompletableFuture.supplyAsync(source::summarize, LARGE_BODIES.executor())
                         .thenCompose(summary -> finish(reply.status(), result, summary));
             }
-            return readSubject()
-                    .thenCompose(after -> store(reply.status(), result, changes(after)));
+            return compareAndAppend(
+                    reply.status(), cut(result, TEXT_CHARS_MAX), ChangeSummary.NONE);
         }
 
         /**
@@ -204,16 +213,42 @@ public final class Audit {
                         new AuditRecord(request, status, result, List.of(), "changed nothing"));
                 return CompletableFuture.completedFuture(null);
             }
-            return readSubject()
-                    .thenApply(this::changes)
-                    .thenCompose(changes ->
-                            append(
-                                    new AuditRecord(
-                                            request, status, result, changes, note, summary, "")));
+            return compareAndAppend(status, result, summary);
         }
 
-        private CompletionStage<Void> store(long status, String result, List<FieldChange> changes) {
-            return Audit.this.store(request, status, result, changes, note);
+        private CompletionStage<Void> compareAndAppend(
+                long status, String result, ChangeSummary summary) {
+            return readState()
+                    .thenApply(this::changes)
+                    .thenCompose(changes -> {
+                        String path =
+                                changes.isEmpty()
+                                        ? ""
+                                        : cut(
+                                                subjectTarget.replaceFirst("\\?$", ""),
+                                                TEXT_CHARS_MAX);
+                        return append(
+                                new AuditRecord(
+                                        request, status, result, path, changes, note, summary, ""));
+                    });
+        }
+
+        private CompletionStage<State> readState() {
+            return readSubject()
+                    .thenCompose(state ->
+                            also.length > 1 && note.isEmpty() && subjectTarget.matches(also[2])
+                                    ? read(also[1], path -> ApiRoute.expand(path, this::segment))
+                                            .thenApply(other -> new State(state, other))
+                                    : CompletableFuture.completedFuture(new State(state, null)));
+        }
+
+        private CompletionStage<Object> read(String template, UnaryOperator<String> expand) {
+            return CompletableFuture.completedFuture(template)
+                    .thenApply(expand)
+                    .thenCompose(target -> router.internalGet(call, target))
+                    .thenApply(this::rememberIfLarge)
+                    .orTimeout(waitMillis, TimeUnit.MILLISECONDS)
+                    .handleAsync((reply, failure) -> state(reply), executor);
         }
 
         /**
@@ -231,12 +266,7 @@ public final class Audit {
             if (subject[0].isEmpty() || !note.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            return CompletableFuture.completedFuture(subject[0])
-                    .thenApply(this::subjectTarget)
-                    .thenCompose(target -> router.internalGet(call, target))
-                    .thenApply(this::rememberIfLarge)
-                    .orTimeout(waitMillis, TimeUnit.MILLISECONDS)
-                    .handleAsync((reply, failure) -> state(reply), executor);
+            return read(subject[0], this::subjectTarget);
         }
 
         private String subjectTarget(String template) {
@@ -299,14 +329,20 @@ public final class Audit {
             }
         }
 
-        private List<FieldChange> changes(Object after) {
+        private List<FieldChange> changes(State after) {
             List<FieldChange> changes = new ArrayList<>();
             if (!note.isEmpty()) {
                 return changes;
             }
             Pattern wanted = Pattern.compile(subject.length > 1 ? subject[1] : "");
             int bytes = 0;
-            for (FieldChange change : JsonDiff.between(before, after)) {
+            List<FieldChange> all =
+                    new ArrayList<>(JsonDiff.between(before.subject(), after.subject()));
+            all.addAll(
+                    JsonDiff.between(
+                            Collections.singletonMap(also[0], before.also()),
+                            Collections.singletonMap(also[0], after.also())));
+            for (FieldChange change : all) {
                 if (!wanted.matcher(change.field()).lookingAt()) {
                     continue;
                 }

@@ -105,7 +105,8 @@ public final class AuditLog {
             return record;
         }
         Map<String, Object> redacted = new LinkedHashMap<>(record);
-        for (String field : List.of("target", "body", "result", "changes", "summary", "ranges")) {
+        for (String field :
+                List.of("target", "body", "result", "subject", "changes", "summary", "ranges")) {
             redacted.computeIfPresent(
                     field,
                     (name, value) ->

@@ -44,8 +44,10 @@ final class JsonDiff {
         if (Objects.equals(before, after)) {
             return;
         }
-        Map<?, ?> old = children(before);
-        Map<?, ?> now = children(after);
+        // The order of a rule's constraints matters, and rejected labels may repeat a key.
+        boolean whole = field.endsWith("label_constraints") || field.endsWith("reject-leader");
+        Map<?, ?> old = whole && before instanceof List<?> ? null : children(before);
+        Map<?, ?> now = whole && after instanceof List<?> ? null : children(after);
         if (old == null || now == null) {
             found.add(new FieldChange(field, shown(before, secret), shown(after, secret)));
             return;

@@ -67,6 +67,9 @@ public final class KeyPath {
      */
     public static final Bytes PD_SERVER_CONFIG_TTL = Bytes.utf8("/config/ttl/");
 
+    /** pd-server's data keys for its region records, wrapped by its master key. */
+    public static final Bytes PD_SERVER_DATA_KEYS = Bytes.utf8("encryption_keys");
+
     /** Path prefix of the scheduler configurations, stored as JSON by scheduler name. */
     public static final String SCHEDULER_CONFIGS = "scheduler_config/";
 

@@ -13,6 +13,7 @@ class KeyPathTest {
             """
             PD_ROOT /pd/
             PD_SERVER_CONFIG_TTL /config/ttl/
+            PD_SERVER_DATA_KEYS encryption_keys
             PD_SERVER_MAINTENANCE_TASK maintenance/maintenance_lock
             CLUSTER_ID /pd/cluster_id
             CLUSTER raft

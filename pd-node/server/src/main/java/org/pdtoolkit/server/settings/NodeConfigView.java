@@ -14,6 +14,7 @@ import org.pdtoolkit.cluster.settings.ConfigView;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.cluster.settings.WholeConfig;
 import org.pdtoolkit.config.ConfigSchema;
+import org.pdtoolkit.config.EncryptionKeys;
 import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
@@ -185,10 +186,13 @@ public final class NodeConfigView implements WholeConfig {
                         ? "MARKER"
                         : Boolean.valueOf(node.redactInfoLog()));
         Map<String, Object> encryption = new LinkedHashMap<>();
-        encryption.put("data-encryption-method", "plaintext");
+        encryption.put("data-encryption-method", node.find(EncryptionKeys.METHOD).orElseThrow());
         encryption.put("data-key-rotation-period", "168h0m0s");
+        Optional<Path> key = node.find(EncryptionKeys.PATH);
+        String type = key.isEmpty() ? "plaintext" : node.find(EncryptionKeys.TYPE).orElseThrow();
         encryption.put(
-                "master-key", fields("type=plaintext", "key-id", "region", "endpoint", "path"));
+                "master-key",
+                fields("type=" + type, "key-id", "region", "endpoint", "path=" + text(key)));
         security.put("encryption", encryption);
         return security;
     }

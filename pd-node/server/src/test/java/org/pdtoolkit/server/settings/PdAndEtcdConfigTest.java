@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.config.AutoCompaction;
 import org.pdtoolkit.config.ConfigFile;
 import org.pdtoolkit.config.LoadResult;
@@ -132,15 +131,42 @@ class PdAndEtcdConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[security.encryption]\ndata-encryption-method = \"aes128-ctr\""})
-    void aFileThatAsksForMoreSecurityIsNotSupportedYet(String content) throws IOException {
-        Path file = Files.writeString(folder.resolve("pd.toml"), content);
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    aes128-ctr | type = "kms"                       | write a key of 64 hexadecimal
+                    aes192-ctr | type = "file"                      | needs a master key
+                    aes256-ctr | type = "plaintext", path = "/key"  | needs a master key
+                    rot13      | type = "file", path = "/key"       | expected plaintext
+                    """)
+    void encryptionWithoutAKeyFileIsRefused(String method, String key, String advice)
+            throws IOException {
+        String content =
+                "[security.encryption]\ndata-encryption-method = \"%s\"\nmaster-key = { %s }";
+        Path file = Files.writeString(folder.resolve("pd.toml"), content.formatted(method, key));
 
         LoadResult.Exit exit =
                 assertInstanceOf(
                         LoadResult.Exit.class, FileSettings.load(args(file.toString()), Map.of()));
 
-        assertEquals(LoadResult.EXIT_NOT_SUPPORTED_YET, exit.code(), exit.stderrText());
+        assertTrue(exit.stderrText().contains(advice), exit.stderrText());
+    }
+
+    @Test
+    void encryptionRedactsTheLogUnlessThatIsTurnedOff() {
+        List<String> flags =
+                List.of(
+                        "--data-encryption-method=aes256-ctr",
+                        "--master-key-path=/key",
+                        "--redact-info-log=false");
+        for (int count : new int[] {0, 2, 3}) {
+            LoadResult loaded =
+                    FileSettings.load(flags.subList(0, count).toArray(String[]::new), Map.of());
+            assertEquals(
+                    String.valueOf(count == 2),
+                    assertInstanceOf(LoadResult.Start.class, loaded).config().redactInfoLog());
+        }
     }
 
     @ParameterizedTest

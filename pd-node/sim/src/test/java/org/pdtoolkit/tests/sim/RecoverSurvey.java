@@ -73,6 +73,7 @@ final class RecoverSurvey {
                         runtime.foreignPeers().stream().map(RecoverSurvey::refused).toList(),
                         group.memberState().label(),
                         group.storageDamage().orElse(""),
+                        false,
                         Optional.empty(),
                         Map.of());
         long applied = runtime.appliedIndex();

@@ -7,7 +7,7 @@ import static org.pdtoolkit.tools.bbolt.BoltFormat.HEADER_BYTES;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,7 +28,7 @@ public final class BoltReader {
     /** Far more buckets than etcd has. Bounds the memory for a damaged root bucket. */
     private static final int BUCKETS_MAX = 1_024;
 
-    private final FileChannel file;
+    private final SeekableByteChannel file;
     private final long bytes;
     private final Meta meta;
 
@@ -44,7 +44,7 @@ public final class BoltReader {
      * @param bytes the size of the file without a trailing digest
      * @throws BoltFormatException if the file is truncated or damaged
      */
-    public BoltReader(FileChannel file, long bytes) throws IOException {
+    public BoltReader(SeekableByteChannel file, long bytes) throws IOException {
         this.file = file;
         this.bytes = bytes;
         // bbolt would fall back to the other meta page, and so silently to older data.
@@ -131,7 +131,8 @@ public final class BoltReader {
         while (buffer.position() < length) {
             // The JDK copies through a direct buffer of the size requested, so read in pieces.
             buffer.limit((int) Math.min(length, (long) buffer.position() + PAGE_BYTES_MAX));
-            if (position + length > bytes || file.read(buffer, position + buffer.position()) < 0) {
+            if (position + length > bytes
+                    || file.position(position + buffer.position()).read(buffer) < 0) {
                 throw new BoltFormatException(
                         "the file is truncated: it ends before byte " + (position + length));
             }

@@ -1,11 +1,16 @@
 package org.pdtoolkit.tools.snapshot;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.machine.StoredMeta;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.group.MemberCodec;
+import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.LogRecord;
 import org.pdtoolkit.storage.OrderedStore.Pair;
@@ -57,6 +62,15 @@ final class ContentToKv implements ContentSink {
     @Override
     public void region(long id, Bytes value) {
         // Nothing to do: a snapshot file contains no region metadata.
+    }
+
+    /** Returns the names of the members by id. Call after the snapshot has been read. */
+    Map<Long, String> memberNames() {
+        return meta.entrySet().stream()
+                .filter(record ->
+                        Membership.isRecord(record.getKey()) && !record.getValue().isEmpty())
+                .map(record -> MemberCodec.decode(record.getValue()))
+                .collect(Collectors.toMap(Member::id, Member::name));
     }
 
     @Override

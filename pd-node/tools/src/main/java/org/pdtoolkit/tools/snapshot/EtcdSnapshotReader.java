@@ -2,7 +2,6 @@ package org.pdtoolkit.tools.snapshot;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
@@ -87,8 +86,8 @@ final class EtcdSnapshotReader {
     }
 
     private void withDatabase(Reading reading) throws IOException {
-        try (FileChannel channel = FileChannel.open(file.path())) {
-            reading.run(new BoltReader(channel, file.bytes()));
+        try {
+            reading.run(new BoltReader(file.channel(), file.bytes()));
         } catch (BoltFormatException e) {
             throw damaged(e.getMessage());
         } catch (InvalidProtocolBufferException e) {
@@ -99,7 +98,7 @@ final class EtcdSnapshotReader {
     private OfflineException damaged(String problem) {
         return new OfflineException(
                 ExitCode.DAMAGED,
-                file.path()
+                file.name()
                         + ": damaged etcd snapshot (bbolt): "
                         + problem
                         + ". Save the snapshot again");

@@ -79,6 +79,7 @@ final class PdRecords {
     private static boolean isKept(Bytes key) {
         if (!key.startsWith(KeyPath.PD_ROOT)) {
             return key.startsWith(KeyPath.PD_SERVER_CONFIG_TTL)
+                    || key.equals(KeyPath.PD_SERVER_DATA_KEYS)
                     || key.toUtf8().endsWith(KeyPath.TXN_SAFE_POINT.toUtf8());
         }
         String text = key.toUtf8();

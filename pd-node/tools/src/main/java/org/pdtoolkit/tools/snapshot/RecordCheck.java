@@ -36,22 +36,39 @@ final class RecordCheck {
         pairs.put(key, new KeyValue(key, value, 1, 1, 1, 0));
     }
 
-    List<Problem> problems(KeyPath keys, long nowMillis) {
-        StoreSnapshot store = storeOf(pairs);
+    void remove(Bytes key) {
+        pairs.remove(key);
+    }
+
+    /** Returns the value of a key, or null. */
+    Bytes value(Bytes key) {
+        return pairs.containsKey(key) ? pairs.get(key).value() : null;
+    }
+
+    /** What a new PD leader has after it has read the records. */
+    record Loaded(Scheduling state, Records records) {}
+
+    Loaded load(KeyPath keys, long nowMillis) {
         Scheduling state = new Scheduling(new Cluster(() -> PeerIds.NONE, new SplittableRandom(0)));
         Failures failures = state.cluster().failures();
         // A reader that throws marks its record as invalid, which is all that counts here.
         failures.listener((source, cause) -> {});
         RecordReaders readers = new RecordReaders(new ClusterReaders(() -> nowMillis).all(), state);
-        Records records = Records.of(readers.load(store, keys));
+        Records records = Records.of(readers.load(storeOf(pairs), keys));
         readers.apply(records.paths(), records);
+        return new Loaded(state, records);
+    }
+
+    List<Problem> problems(KeyPath keys, long nowMillis) {
+        StoreSnapshot store = storeOf(pairs);
+        Loaded loaded = load(keys, nowMillis);
 
         UnreadableKeys unreadable = new UnreadableKeys();
-        SafePoints.check(store, keys, new KeyspaceDirectory(() -> records), unreadable);
+        SafePoints.check(store, keys, new KeyspaceDirectory(loaded::records), unreadable);
         ResourceGroups.check(store, unreadable);
 
         List<Problem> problems = new ArrayList<>();
-        for (Failures.InvalidRecord record : failures.invalidRecords()) {
+        for (Failures.InvalidRecord record : loaded.state().cluster().failures().invalidRecords()) {
             problems.add(
                     new Problem(
                             keys.of(record.path()).toUtf8(),

@@ -1,7 +1,9 @@
 package org.pdtoolkit.tools.snapshot;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -47,6 +49,8 @@ final class RestoreMembersCommand extends OfflineCommand {
     /** A restore needs up to this many times the snapshot's size on the heap. */
     private static final int HEAP_FACTOR = 7;
 
+    private static final int KEY_BYTES_MAX = 4096;
+
     @Option(
             names = "--for",
             paramLabel = "PROGRAM",
@@ -74,6 +78,15 @@ final class RestoreMembersCommand extends OfflineCommand {
             description = "With --for pd-server, its version; see 'convert'.")
     private String version;
 
+    @Option(
+            names = "--encrypt-with",
+            paramLabel = "FILE",
+            description = "File or pipe with the master key for pd-node's directories.")
+    private Path keyFile;
+
+    /** The content of that file, which each restore gets on its standard input. */
+    private byte[] key = {};
+
     @Parameters(
             paramLabel = "NAME=URL,...",
             arity = "1..*",
@@ -88,6 +101,11 @@ final class RestoreMembersCommand extends OfflineCommand {
         for (String member : members) {
             if (member.indexOf('=') < 1) {
                 throw usageError("invalid member '" + member + "': expected NAME=URL");
+            }
+        }
+        if (keyFile != null) {
+            try (InputStream content = new FileInputStream(keyFile.toFile())) {
+                key = content.readNBytes(KEY_BYTES_MAX);
             }
         }
         BufferedReader in =
@@ -125,6 +143,7 @@ final class RestoreMembersCommand extends OfflineCommand {
                                 "convert",
                                 snapshot.toString(),
                                 "--to=etcd",
+                                "--plaintext",
                                 "--output=" + converted));
         if (version != null) {
             arguments.add("--pd-version=" + version);
@@ -150,6 +169,9 @@ final class RestoreMembersCommand extends OfflineCommand {
                                 "--initial-advertise-peer-urls=" + member[1]));
         if (program.equals(PD_NODE)) {
             arguments.addAll(List.of("--id-margin=0", "--timestamp-margin=0"));
+            if (keyFile != null) {
+                arguments.add("--encrypt-with=-");
+            }
             return runTool(arguments);
         }
         arguments.addAll(0, List.of("etcdutl", "snapshot"));
@@ -165,12 +187,12 @@ final class RestoreMembersCommand extends OfflineCommand {
     }
 
     /** Runs another subcommand of {@code snapshot}, and returns its output if it fails. */
-    private static Optional<String> runTool(List<String> arguments) {
+    private Optional<String> runTool(List<String> arguments) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8);
         int code =
                 SnapshotCommand.run(
-                        arguments.toArray(String[]::new), InputStream.nullInputStream(), out, out);
+                        arguments.toArray(String[]::new), new ByteArrayInputStream(key), out, out);
         return code == 0
                 ? Optional.empty()
                 : Optional.of(text.toString(StandardCharsets.UTF_8).strip());

@@ -21,6 +21,7 @@ public final class SnapshotCommand extends ToolCommand {
                         SnapshotRestoreCommand.class,
                         SnapshotConvertCommand.class,
                         CheckRecordsCommand.class,
+                        SnapshotSettingsCommand.class,
                         RestoreMembersCommand.class));
     }
 

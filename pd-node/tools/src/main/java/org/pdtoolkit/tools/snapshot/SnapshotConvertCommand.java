@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 final class SnapshotConvertCommand extends ProgressCommand {
     private static final String ETCD = "etcd";
 
-    @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node.")
+    @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node; - for standard input.")
     private Path file;
 
     @Option(
@@ -62,6 +62,11 @@ final class SnapshotConvertCommand extends ProgressCommand {
                             + " else that of its stores.")
     private String version;
 
+    @Option(
+            names = "--plaintext",
+            description = "Write the file even if the snapshot is from an encrypted member.")
+    private boolean plaintext;
+
     @Override
     protected int call(Progress progress) throws IOException {
         if (!format.equals(ETCD)) {
@@ -75,13 +80,27 @@ final class SnapshotConvertCommand extends ProgressCommand {
                             + "': expected a full version of one of "
                             + PdRelease.supportedSeries());
         }
-        SnapshotFile snapshot = SnapshotFile.open(file, DigestCheck.OPTIONAL_FOR_BBOLT);
+        try (SnapshotFile snapshot =
+                SnapshotFile.open(file, streams().in(), DigestCheck.OPTIONAL_FOR_BBOLT)) {
+            return convert(snapshot, target, progress);
+        }
+    }
+
+    private int convert(SnapshotFile snapshot, Optional<PdRelease> target, Progress progress)
+            throws IOException {
         if (snapshot.bbolt()) {
             throw new OfflineException(
                     ExitCode.USAGE,
                     file + ": already in etcd's format. Give it to 'etcdutl snapshot restore'");
         }
-        if (Files.exists(output) && Files.isSameFile(file, output)) {
+        if (snapshot.fromEncrypted() && !plaintext) {
+            throw new OfflineException(
+                    ExitCode.USAGE,
+                    "the snapshot is from an encrypted member, and etcd's format is not"
+                            + " encrypted; nothing was written. Pass --plaintext to"
+                            + " convert it anyway");
+        }
+        if (Files.exists(output) && Files.exists(file) && Files.isSameFile(file, output)) {
             throw usageError("--output must not be the input file; choose another path");
         }
         // A set, because the writer reads the snapshot twice.

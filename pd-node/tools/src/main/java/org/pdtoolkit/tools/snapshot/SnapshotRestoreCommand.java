@@ -20,12 +20,14 @@ import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.placement.RecoveryMargins;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
 import org.pdtoolkit.tools.storage.BackendOptions;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.NewDirectory;
 import org.pdtoolkit.tools.storage.Progress;
 import org.pdtoolkit.tools.storage.ProgressCommand;
+import org.pdtoolkit.tools.storage.TargetKey;
 import org.pdtoolkit.units.ByteSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +59,9 @@ final class SnapshotRestoreCommand extends ProgressCommand {
     /** With the file backend, a node's quota is about this fraction of its heap. */
     private static final int LARGE_SHARE = 7;
 
-    @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node, pd-server or etcd.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "Snapshot of pd-node, pd-server or etcd; - for standard input.")
     private Path file;
 
     @Option(
@@ -106,6 +110,16 @@ final class SnapshotRestoreCommand extends ProgressCommand {
     private String backend;
 
     @Mixin private BackendOptions options;
+
+    @Mixin private TargetKey key;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description =
+                    "The member's configuration file, from which only the"
+                            + " encryption is taken. Replaces --encrypt-with and --plaintext.")
+    private Path configFile;
 
     @Option(
             names = "--bump-revision",
@@ -172,11 +186,49 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                             + " member of an earlier restore with the same token could take over."
                             + " Give every member the same new value, such as restored-DATE-TIME");
         }
-        SnapshotFile snapshot =
-                SnapshotFile.open(file, skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.REQUIRED);
+        Optional<Encryption> encryption = encryption();
+        DigestCheck check = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.REQUIRED;
+        try (SnapshotFile snapshot = SnapshotFile.open(file, streams().in(), check)) {
+            if (snapshot.fromEncrypted() && encryption.isEmpty()) {
+                throw usageError(
+                        "the snapshot is from an encrypted member; nothing was"
+                                + " written. Pass --encrypt-with FILE, the member's --config"
+                                + " FILE, or --plaintext");
+            }
+            StorageChoice choice =
+                    new StorageChoice(backend, options.values(), encryption.orElse(Encryption.OFF));
+            restore(snapshot, choice, members, recovery, progress);
+            printResult(group, snapshot, recovery);
+            if (choice.encryption().isOn()) {
+                streams().out().println(TargetKey.settings(choice.encryption()));
+            }
+        }
+        return ExitCode.OK.number();
+    }
+
+    private Optional<Encryption> encryption() throws IOException {
+        if (key.readsStandardInput() && file.toString().equals(SnapshotFile.STANDARD_INPUT)) {
+            throw usageError("standard input cannot supply both the snapshot and the key");
+        }
+        Optional<Encryption> given = key.read(this);
+        if (configFile != null && given.isPresent()) {
+            throw usageError("--config excludes --encrypt-with and --plaintext");
+        }
+        return configFile == null
+                ? given
+                : Optional.of(ConfigLoader.encryptionOf(configFile, System.getenv()));
+    }
+
+    private void restore(
+            SnapshotFile snapshot,
+            StorageChoice choice,
+            InitialCluster members,
+            PendingRecovery recovery,
+            Progress progress)
+            throws IOException {
+        BootstrapState group = group(members);
         List<String> warnings = new ArrayList<>();
-        try (NewDirectory target =
-                NewDirectory.begin(directory, new StorageChoice(backend, options.values()))) {
+        try (NewDirectory target = NewDirectory.begin(directory, choice)) {
             target.build(sink -> {
                 ContentEncoder encoder = new ContentEncoder();
                 ContentSink all = ContentSink.all(sink, encoder, progress);
@@ -207,8 +259,6 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                             + " PD_NODE_HEAP");
         }
         warnings.forEach(warning -> streams().err().println("warning: " + warning));
-        printResult(group, snapshot, recovery);
-        return ExitCode.OK.number();
     }
 
     /** Maps the id of each old member to the id of the new member with the same name. */
@@ -232,7 +282,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                 .out()
                 .println(
                         "restored "
-                                + file
+                                + snapshot.name()
                                 + " ("
                                 + ByteSize.formatRounded(snapshot.bytes())
                                 + ") into "

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -31,14 +30,23 @@ import picocli.CommandLine.Parameters;
                         + " of keys and size, and the PD cluster id and history if it has them.",
         footer = "Example: pd-node snapshot status backup.db --format json")
 final class SnapshotStatusCommand extends ProgressCommand {
-    @Parameters(paramLabel = "FILE", description = "Snapshot of pd-node, pd-server or etcd.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "Snapshot of pd-node, pd-server or etcd; - for standard input.")
     private Path file;
 
     @Mixin private FormatOption format;
 
     @Override
     protected int call(Progress progress) throws IOException {
-        SnapshotFile snapshot = SnapshotFile.open(file, DigestCheck.OPTIONAL_FOR_BBOLT);
+        try (SnapshotFile snapshot =
+                SnapshotFile.open(file, streams().in(), DigestCheck.OPTIONAL_FOR_BBOLT)) {
+            show(snapshot);
+        }
+        return ExitCode.OK.number();
+    }
+
+    private void show(SnapshotFile snapshot) throws IOException {
         SnapshotSummary seen = SnapshotSummary.of(snapshot, Runtime.getRuntime().maxMemory() / 2);
         EtcdSnapshotReader etcd = new EtcdSnapshotReader(snapshot);
         int hash = snapshot.bbolt() ? etcd.hash() : seen.hash();
@@ -50,11 +58,10 @@ final class SnapshotStatusCommand extends ProgressCommand {
                             "warning: the file has no digest, so damaged values cannot be"
                                     + " detected; restoring it requires --skip-hash-check");
         }
-        long size = Files.size(file);
+        long size = snapshot.size();
         String text = format.json() ? json(seen, hash, size, version) : table(seen, hash, size);
         streams().out().print(text);
         streams().out().flush();
-        return ExitCode.OK.number();
     }
 
     private static String table(SnapshotSummary seen, int hash, long size) {

@@ -77,6 +77,7 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
         translateTemporarySettings(records, keys, meta.leases());
         endLocalTso(records, keys);
         dropStoreMaintenance(records, keys);
+        dropDataKeys(records, keys);
         new MaintenanceTaskRecords(records, keys).toPdServer(warnings);
         if (records.under(keys.members()).stream()
                 .anyMatch(record -> KeyPath.isLeaderPriority(record.key()))) {
@@ -97,6 +98,18 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
         records.deleteUnder(keys.of(KeyPath.NAMED_PRIORITIES));
         records.delete(keys.recordFence());
         records.deleteUnder(keys.journal());
+    }
+
+    /**
+     * pd-server could not start without the master key that once wrapped its data keys, which may
+     * have been replaced since. It creates new ones, unless it keeps its regions in the snapshot.
+     */
+    private static void dropDataKeys(PdRecords records, KeyPath keys) {
+        ConfigDocument config = ConfigDocument.of(records.value(keys.of(KeyPath.CONFIG)));
+        if (!(config.section("pd-server") instanceof Map<?, ?> server
+                && String.valueOf(server.get("use-region-storage")).equals("false"))) {
+            records.delete(KeyPath.PD_SERVER_DATA_KEYS);
+        }
     }
 
     /** Returns the release from which the cluster has moved, or else that of its stores. */

@@ -131,14 +131,14 @@ public final class ContentDecoder {
             throw truncated();
         }
         version = ByteBuffer.wrap(number).getInt();
-        if (version != ContentFormat.VERSION && version != ContentFormat.VERSION_WITH_REGIONS) {
+        if (version < ContentFormat.VERSION || version > ContentFormat.VERSION_FROM_ENCRYPTED) {
             throw new OfflineException(
                     ExitCode.DAMAGED,
                     name
                             + ": unsupported export version "
                             + Integer.toUnsignedString(version)
                             + "; this pd-node reads up to version "
-                            + ContentFormat.VERSION_WITH_REGIONS
+                            + ContentFormat.VERSION_FROM_ENCRYPTED
                             + ". Use the release that wrote the export, or a newer one");
         }
     }

@@ -5,16 +5,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.pdtoolkit.cluster.history.FileHistory;
+import org.pdtoolkit.cluster.history.HistoryCopy;
 import org.pdtoolkit.cluster.region.LegacyHotRegionFiles;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.fence.PromiseFile;
 import org.pdtoolkit.member.start.CommitMark;
 import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.StopMarker;
+import org.pdtoolkit.storage.encryption.Encryption;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine.Command;
@@ -22,15 +26,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code storage convert}, which copies a data directory to another backend. */
+/**
+ * Implements {@code storage convert}, which copies a data directory to another backend or
+ * encryption.
+ */
 @Command(
         name = "convert",
-        description =
-                "Copies a data directory into a new one with the same or another"
-                        + " backend, and verifies the copy. The original is not changed.",
+        description = {
+            "Copies a data directory into a new one, and verifies the copy. The"
+                    + " original is not changed.",
+            "The copy has the original's backend and master key, unless options"
+                    + " say otherwise. An encrypted copy gets a new data key."
+        },
         footer = {
-            "Example: pd-node storage convert /var/lib/pd-node/pd1 --to h2"
-                    + " --output /var/lib/pd-node/pd1.h2"
+            "Examples:",
+            "  pd-node storage convert pd1 --to h2 --output pd1.h2",
+            "  pd-node storage convert pd1 --encrypt-with master.key --output pd1.encrypted"
         })
 final class ConvertCommand extends ProgressCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
@@ -44,7 +55,17 @@ final class ConvertCommand extends ProgressCommand {
                             + " DIR uses a different backend.")
     private String from;
 
-    @Mixin private NewStorageOptions made;
+    @Option(
+            names = "--to",
+            paramLabel = "BACKEND",
+            description = "Backend of the new data directory: file or h2. Default: that of DIR.")
+    private String to;
+
+    @Mixin private BackendOptions options;
+
+    @Mixin private SourceKey sourceKey;
+
+    @Mixin private TargetKey targetKey;
 
     @Mixin private DamageOption damage;
 
@@ -65,72 +86,101 @@ final class ConvertCommand extends ProgressCommand {
         if (Files.exists(existing) && existing.toRealPath().startsWith(directory.toRealPath())) {
             throw usageError("the new data directory must not be inside " + directory);
         }
-        try (SourceDirectory source = damage.open(directory);
-                NewDirectory target = NewDirectory.begin(output, made.choice())) {
-            String digest =
-                    target.build(sink -> {
-                        ContentEncoder encoder = new ContentEncoder();
-                        reportRegionDamage(
-                                ContentSource.read(
-                                        source.storage(),
-                                        ContentSink.all(sink, encoder, progress)));
-                        return encoder.sha256();
-                    });
-            // Copy the files that the node keeps beside the data of its backend.
-            for (String name :
-                    List.of(
-                            ForcedCluster.MARKER,
-                            CommitMark.NAME,
-                            PromiseFile.NAME,
-                            StopMarker.REMOVED.fileName(),
-                            StopMarker.OUTLIVED_FILE,
-                            StopMarker.LOST_DATA.fileName(),
-                            RepairState.FILE)) {
-                if (Files.exists(directory.resolve(name))) {
-                    DurableFiles.replace(
-                            output.resolve(name), Files.readAllBytes(directory.resolve(name)));
-                }
+        Optional<Encryption> wanted = targetKey.read(this);
+        try (SourceDirectory source = damage.open(directory, sourceKey)) {
+            StorageChoice choice =
+                    new StorageChoice(
+                            to == null ? backend : to,
+                            options.values(),
+                            wanted.orElse(source.encryption()));
+            copy(source, choice, progress);
+            streams().out().println(String.format(NEXT_STEP, output, choice.backend()));
+            if (choice.encryption().isOn() != source.encryption().isOn()) {
+                streams().out().println(TargetKey.settings(choice.encryption()));
             }
-            copyHistory(FileHistory.DIRECTORY);
-            copyHistory(LegacyHotRegionFiles.DIRECTORY);
+        }
+        return ExitCode.OK.number();
+    }
+
+    private void copy(SourceDirectory source, StorageChoice choice, Progress progress)
+            throws IOException {
+        try (NewDirectory target = NewDirectory.begin(output, choice)) {
+            String digest =
+                    target.build(
+                            sink -> {
+                                ContentEncoder encoder = new ContentEncoder();
+                                reportRegionDamage(
+                                        ContentSource.read(
+                                                source.storage(),
+                                                ContentSink.all(sink, encoder, progress)));
+                                return encoder.sha256();
+                            },
+                            (staging, cipher) -> {
+                                copyMarkers(staging);
+                                progress.step("copying the history");
+                                copyHistory(RecordCipher.of(source.storage()), staging, cipher);
+                            });
             streams()
                     .out()
                     .println(
                             output
                                     + ": converted from "
-                                    + backend
+                                    + source.backend()
                                     + " to "
-                                    + made.backend()
+                                    + choice.backend()
                                     + ": "
                                     + progress.counts()
                                     + ", digest "
                                     + digest
                                     + " (same for the original and the copy)");
         }
-        streams().out().println(String.format(NEXT_STEP, output, made.backend()));
-        return ExitCode.OK.number();
     }
 
-    /** Copies a directory of the event history. The member works without it, so this only warns. */
-    private void copyHistory(String name) {
-        if (!Files.isDirectory(directory.resolve(name))) {
-            return;
+    /** Copies the files that the node keeps beside the data of its backend. */
+    private void copyMarkers(Path staging) throws IOException {
+        for (String name :
+                List.of(
+                        ForcedCluster.MARKER,
+                        CommitMark.NAME,
+                        PromiseFile.NAME,
+                        StopMarker.REMOVED.fileName(),
+                        StopMarker.OUTLIVED_FILE,
+                        StopMarker.LOST_DATA.fileName(),
+                        RepairState.FILE)) {
+            if (Files.exists(directory.resolve(name))) {
+                DurableFiles.replace(
+                        staging.resolve(name), Files.readAllBytes(directory.resolve(name)));
+            }
         }
+    }
+
+    /** The member works without its history, so a failure only warns. */
+    private void copyHistory(RecordCipher sourceCipher, Path staging, RecordCipher targetCipher) {
+        Path legacy = directory.resolve(LegacyHotRegionFiles.DIRECTORY);
         try {
-            Path from = directory.resolve(name).toRealPath();
-            try (Stream<Path> files = Files.walk(from)) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    Path copy = output.resolve(name).resolve(from.relativize(file));
-                    DurableFiles.createDirectories(copy.getParent());
-                    Files.copy(file, copy);
+            new HistoryCopy(sourceCipher, targetCipher).copy(directory, staging);
+            if (Files.isDirectory(legacy) && targetCipher != RecordCipher.NONE) {
+                streams()
+                        .err()
+                        .println(
+                                "warning: the copy lacks "
+                                        + legacy
+                                        + ", whose old format cannot be encrypted");
+            } else if (Files.isDirectory(legacy)) {
+                Path copy = staging.resolve(LegacyHotRegionFiles.DIRECTORY);
+                DurableFiles.createDirectories(copy);
+                try (Stream<Path> files = Files.list(legacy)) {
+                    for (Path file : files.toList()) {
+                        Files.copy(file, copy.resolve(file.getFileName()));
+                    }
                 }
             }
         } catch (IOException | UncheckedIOException e) {
             streams()
                     .err()
                     .println(
-                            "warning: the copy has only a part of "
-                                    + directory.resolve(name)
+                            "warning: the copy has only a part of the history in "
+                                    + directory
                                     + ": "
                                     + e);
         }

@@ -13,7 +13,9 @@ final class DamageOption {
                             + " readable. The copy has the same damage.")
     private boolean allowed;
 
-    SourceDirectory open(Path directory) throws IOException {
-        return allowed ? SourceDirectory.openUnchecked(directory) : SourceDirectory.open(directory);
+    SourceDirectory open(Path directory, SourceKey key) throws IOException {
+        return allowed
+                ? SourceDirectory.openUnchecked(directory, key::of)
+                : SourceDirectory.open(directory, key);
     }
 }

@@ -10,6 +10,7 @@ import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.tools.sql.DatabaseFile;
 import org.pdtoolkit.tools.sql.SqlExport;
 import picocli.CommandLine.Command;
@@ -68,13 +69,20 @@ final class ExportCommand extends ProgressCommand {
 
     @Mixin private DamageOption damage;
 
+    @Mixin private SourceKey key;
+
+    @Option(
+            names = "--plaintext",
+            description = "Export an encrypted directory, although an export is not encrypted.")
+    private boolean plaintext;
+
     @Override
     protected int call(Progress progress) throws IOException {
         if (format == Format.h2) {
             exportDatabase(progress);
             return ExitCode.OK.number();
         }
-        try (SourceDirectory source = damage.open(directory)) {
+        try (SourceDirectory source = open()) {
             if (Files.exists(StopMarker.REMOVED.in(directory))) {
                 streams()
                         .err()
@@ -104,9 +112,20 @@ final class ExportCommand extends ProgressCommand {
         return ExitCode.OK.number();
     }
 
+    private SourceDirectory open() throws IOException {
+        if (!plaintext && Encryption.keySource(directory).isPresent()) {
+            throw usageError(
+                    directory
+                            + " is encrypted, and an export is not; nothing was"
+                            + " written. Pass --plaintext to export it anyway, or"
+                            + " make an encrypted copy with 'pd-node storage convert'");
+        }
+        return damage.open(directory, key);
+    }
+
     private void exportDatabase(Progress progress) throws IOException {
         Path file = databasePath();
-        try (SourceDirectory source = damage.open(directory);
+        try (SourceDirectory source = open();
                 SqlExport database = new SqlExport(file)) {
             requireOutside(file.toAbsolutePath().getParent().toRealPath().resolve("file"));
             try (OrderedStore.View view = source.storage().ordered().view()) {

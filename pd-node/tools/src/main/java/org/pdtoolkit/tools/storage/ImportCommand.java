@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.FileAccess;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,11 +42,23 @@ final class ImportCommand extends ProgressCommand {
             description = "Data directory to create. Absent, or empty except for lost+found.")
     private Path directory;
 
-    @Mixin private NewStorageOptions made;
+    @Option(
+            names = "--to",
+            paramLabel = "BACKEND",
+            required = true,
+            description = "Backend of the new data directory: file or h2.")
+    private String backend;
+
+    @Mixin private BackendOptions options;
+
+    @Mixin private TargetKey key;
 
     @Override
     protected int call(Progress progress) throws IOException {
         if (file.equals(STANDARD_INPUT)) {
+            if (key.readsStandardInput()) {
+                throw usageError("standard input cannot supply both the export and the key");
+            }
             return build("standard input", streams().in(), progress);
         }
         Path path = Path.of(file);
@@ -60,7 +74,9 @@ final class ImportCommand extends ProgressCommand {
 
     private int build(String name, InputStream in, Progress progress) throws IOException {
         InputStream buffered = new BufferedInputStream(in, BUFFER_BYTES);
-        try (NewDirectory target = NewDirectory.begin(directory, made.choice())) {
+        StorageChoice choice =
+                new StorageChoice(backend, options.values(), key.read(this).orElse(Encryption.OFF));
+        try (NewDirectory target = NewDirectory.begin(directory, choice)) {
             String digest =
                     target.build(sink ->
                             ContentDecoder.decode(name, buffered, ContentSink.all(sink, progress)));
@@ -68,7 +84,7 @@ final class ImportCommand extends ProgressCommand {
                     .out()
                     .println(directory + ": imported: " + progress.counts() + ", digest " + digest);
         }
-        streams().out().println(String.format(NEXT_STEP, directory, made.backend()));
+        streams().out().println(String.format(NEXT_STEP, directory, backend));
         return ExitCode.OK.number();
     }
 }

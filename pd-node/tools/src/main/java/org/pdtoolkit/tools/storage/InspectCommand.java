@@ -22,11 +22,13 @@ final class InspectCommand extends ProgressCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
+    @Mixin private SourceKey key;
+
     @Mixin private FormatOption format;
 
     @Override
     protected int call(Progress progress) throws IOException {
-        try (SourceDirectory source = SourceDirectory.openUnchecked(directory)) {
+        try (SourceDirectory source = SourceDirectory.openUnchecked(directory, key::of)) {
             StorageCheck check = source.check();
             try {
                 InspectionFormatter seen = new InspectionFormatter(Inspection.of(source));

@@ -31,7 +31,13 @@ final class InspectionFormatter {
                 result.source().version().isPresent()
                         ? "format version " + result.source().version().getAsInt()
                         : "no FORMAT file";
-        row(text, "backend", result.source().backend() + ", " + version);
+        row(
+                text,
+                "backend",
+                result.source().backend()
+                        + ", "
+                        + version
+                        + (result.source().encryption().isOn() ? ", encrypted" : ""));
         if (result.identity().isPresent()) {
             row(text, "cluster", id(result.identity().get().clusterId()));
             String name = result.name().isEmpty() ? "" : ", name " + result.name();
@@ -176,6 +182,7 @@ final class InspectionFormatter {
             json.writeStartObject();
             json.writeStringField("directory", result.source().path().toString());
             json.writeStringField("backend", result.source().backend());
+            json.writeBooleanField("encrypted", result.source().encryption().isOn());
             if (result.source().version().isPresent()) {
                 json.writeNumberField("format_version", result.source().version().getAsInt());
             } else {

@@ -18,6 +18,7 @@ import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.encryption.RecordCipher;
 import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
@@ -62,6 +63,11 @@ public final class NewDirectory implements AutoCloseable {
     public interface Filler {
         /** Streams the data to {@code target} and returns the digest of that data. */
         String fill(ContentSink target) throws IOException;
+    }
+
+    /** Adds files beside the storage, before the directory is put in place. */
+    interface Additions {
+        void addTo(Path staging, RecordCipher cipher) throws IOException;
     }
 
     /**
@@ -212,10 +218,16 @@ public final class NewDirectory implements AutoCloseable {
      * @throws OfflineException if the data read back differs from the data written
      */
     public String build(Filler filler) throws IOException {
+        return build(filler, (staging, cipher) -> {});
+    }
+
+    String build(Filler filler, Additions additions) throws IOException {
         Path data = data();
+        RecordCipher cipher;
         String given;
         String kept;
         try (Storage storage = openNew(data)) {
+            cipher = RecordCipher.of(storage);
             ContentSink builder = new ContentBuilder(storage);
             if (storage.regions() == RegionStore.NONE) {
                 ContentEncoder rest = new ContentEncoder();
@@ -241,6 +253,7 @@ public final class NewDirectory implements AutoCloseable {
                             + "); nothing was kept. Check the disk and the kernel"
                             + " log");
         }
+        additions.addTo(data, cipher);
         EtcdLayout.mark(data);
         if (fillsTarget()) {
             moveIn(data);

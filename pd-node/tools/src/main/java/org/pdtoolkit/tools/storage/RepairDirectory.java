@@ -24,6 +24,7 @@ import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.DataDirectory;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
@@ -39,17 +40,17 @@ final class RepairDirectory {
     private static final String LOCK = "LOCK";
     private static final String NO_DATA = "the directory holds no data";
 
-    /** Entries that are not part of a member's data. The event history outlives a repair. */
+    /** Entries that are not part of a member's data. */
     private static final Set<String> KEPT =
             Set.of(
                     LOCK,
                     EtcdLayout.LOST_AND_FOUND,
-                    FileHistory.DIRECTORY,
                     RepairState.FILE,
                     RepairState.FILE + DurableFiles.TEMPORARY);
 
     private final Path path;
     private final NodeConfig config;
+    private final StorageChoice configured;
 
     /**
      * The result of reading the whole directory.
@@ -87,6 +88,7 @@ final class RepairDirectory {
     RepairDirectory(Path path, NodeConfig config) {
         this.path = path;
         this.config = config;
+        this.configured = config.storageChoice();
     }
 
     Path path() {
@@ -109,6 +111,8 @@ final class RepairDirectory {
         if (Files.isDirectory(path)) {
             FileAccess.requireWritableDirectory(path);
         }
+        // A missing or wrong key must be refused before anything counts as damaged or empty.
+        lasting();
         Optional<RepairState> state;
         try {
             state = RepairState.read(path);
@@ -124,7 +128,8 @@ final class RepairDirectory {
         if (!Files.exists(path) || (Files.isDirectory(path) && dataEntries().isEmpty())) {
             return Condition.empty();
         }
-        try (SourceDirectory source = SourceDirectory.openUnchecked(path)) {
+        try (SourceDirectory source =
+                SourceDirectory.openUnchecked(path, same -> configured.encryption())) {
             boolean joining = state.flatMap(RepairState::joining).isPresent();
             return verify(source, joining, progress);
         } catch (StorageException.Corrupt e) {
@@ -181,6 +186,24 @@ final class RepairDirectory {
             problem = Optional.of(NO_DATA);
         }
         return new Condition(problem, identity, members, history, hasData, wasLearner);
+    }
+
+    /**
+     * Returns the entries that outlive a repair: the event history, and the data key that it needs.
+     * An encrypted member keeps no history that is plain, or whose key is lost.
+     *
+     * @throws StorageException.Incompatible if the master key is missing or wrong
+     */
+    private Set<String> lasting() {
+        boolean unlocked = false;
+        try {
+            unlocked = configured.encryption().unlocks(path);
+        } catch (StorageException.Corrupt e) {
+            // Opening the storage reports the damage.
+        }
+        return unlocked || !configured.encryption().isOn()
+                ? Set.of(FileHistory.DIRECTORY, Encryption.KEY_FILE)
+                : Set.of();
     }
 
     /** Refuses to run as root for another user, who could not open the new files. */
@@ -260,6 +283,12 @@ final class RepairDirectory {
         if (!Files.exists(aside)) {
             return Optional.empty();
         }
+        // The data key stays in use, so a copy would keep it readable with a replaced master key.
+        Path link = aside.resolve(Encryption.KEY_FILE);
+        if (Files.exists(path.resolve(Encryption.KEY_FILE))
+                && !Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createSymbolicLink(link, Path.of("..", Encryption.KEY_FILE));
+        }
         DurableFiles.syncDirectory(aside);
         DurableFiles.syncDirectory(path);
         return Optional.of(aside);
@@ -269,17 +298,19 @@ final class RepairDirectory {
      * Lists the directory, except earlier set-aside data and files that the configuration names.
      */
     private List<Path> dataEntries() throws IOException {
-        List<Path> configured = new ArrayList<>();
+        Set<String> lasting = lasting();
+        List<Path> named = new ArrayList<>();
         for (ConfigKey<?> option : ConfigSchema.options()) {
             if (config.find(option).orElse(null) instanceof Path file) {
-                configured.add(resolved(file));
-                configured.add(file.toAbsolutePath().normalize());
+                named.add(resolved(file));
+                named.add(file.toAbsolutePath().normalize());
             }
         }
         try (Stream<Path> entries = Files.list(path.toRealPath())) {
             return entries.filter(entry -> !KEPT.contains(entry.getFileName().toString()))
+                    .filter(entry -> !lasting.contains(entry.getFileName().toString()))
                     .filter(e -> !e.getFileName().toString().startsWith(RepairState.SET_ASIDE))
-                    .filter(entry -> configured.stream().noneMatch(f -> f.startsWith(entry)))
+                    .filter(entry -> named.stream().noneMatch(f -> f.startsWith(entry)))
                     .sorted()
                     .toList();
         }
@@ -289,8 +320,8 @@ final class RepairDirectory {
     void prepareJoin(RepairState state, ColdStart.Joining added) throws IOException {
         StorageChoice choice =
                 state.backend().equals(config.storage())
-                        ? new StorageChoice(config.storage(), config.storageOptions())
-                        : StorageChoice.of(state.backend());
+                        ? configured
+                        : StorageChoice.of(state.backend()).with(configured.encryption());
         try (Storage storage = choice.open(path)) {
             storage.log()
                     .initialize(new ClusterIdentity(added.clusterId(), added.self().id()).encode());

@@ -5,12 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.pdtoolkit.member.StorageCheck;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.CommitMark;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.storage.support.StorageFormat;
 
@@ -19,7 +21,12 @@ import org.pdtoolkit.storage.support.StorageFormat;
  *
  * @param format the contents of the {@code FORMAT} file; empty for an old directory that has none
  */
-record SourceDirectory(Path path, String backend, Optional<StorageFormat> format, Storage storage)
+record SourceDirectory(
+        Path path,
+        String backend,
+        Optional<StorageFormat> format,
+        Encryption encryption,
+        Storage storage)
         implements AutoCloseable {
     /** Any backend can report that an emptied directory has lost its log. */
     private static final String DEFAULT_BACKEND = "file";
@@ -30,8 +37,8 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
      * @throws OfflineException if the path is not a data directory; nothing is created in that case
      * @throws StorageException.Corrupt if {@link StorageCheck} refuses the directory
      */
-    static SourceDirectory open(Path path) throws IOException {
-        SourceDirectory source = openUnchecked(path);
+    static SourceDirectory open(Path path, SourceKey key) throws IOException {
+        SourceDirectory source = openUnchecked(path, key::of);
         try {
             source.check().requireIntact();
             return source;
@@ -42,11 +49,17 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
     }
 
     /** Like {@link #open}, for a caller that runs the {@link #check} itself or can do without. */
-    static SourceDirectory openUnchecked(Path path) throws IOException {
+    static SourceDirectory openUnchecked(Path path, Function<Path, Encryption> key)
+            throws IOException {
         String backend = backendOf(path);
         Optional<StorageFormat> format = StorageFormat.of(path);
+        Encryption encryption = key.apply(path);
         return new SourceDirectory(
-                path, backend, format, StorageChoice.of(backend).openUnchanged(path));
+                path,
+                backend,
+                format,
+                encryption,
+                StorageChoice.of(backend).with(encryption).openUnchanged(path));
     }
 
     StorageCheck check() {

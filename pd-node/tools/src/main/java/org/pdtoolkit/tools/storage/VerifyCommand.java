@@ -8,6 +8,7 @@ import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.StopMarker;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -28,11 +29,13 @@ final class VerifyCommand extends ProgressCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
 
+    @Mixin private SourceKey key;
+
     @Override
     protected int call(Progress progress) throws IOException {
 
         ContentEncoder digest = new ContentEncoder();
-        try (SourceDirectory source = SourceDirectory.openUnchecked(directory)) {
+        try (SourceDirectory source = SourceDirectory.openUnchecked(directory, key::of)) {
             requireIntact(source.check());
             reportRegionDamage(
                     ContentSource.read(source.storage(), ContentSink.all(digest, progress)));

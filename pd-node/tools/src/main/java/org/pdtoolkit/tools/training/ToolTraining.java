@@ -58,7 +58,7 @@ final class ToolTraining {
         try (Storage storage = StorageChoice.of("file").openUnchanged(data);
                 OrderedStore.View view = storage.ordered().view();
                 OutputStream out = Files.newOutputStream(file)) {
-            SnapshotFormat.write(view, new DigestOutputStream(out, digest));
+            SnapshotFormat.write(view, false, new DigestOutputStream(out, digest));
             out.write(digest.digest());
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,6 +105,7 @@ class EtcdFormatTest {
         Tool.Result status = Tool.snapshot("status", copy);
         assertEquals(0, status.code(), status.err());
         assertTrue(status.err().startsWith("warning: the file has no digest"), status.err());
+        assertEquals(3, Tool.snapshotOn(content, "status", "-").code());
         Tool.Result refused = Snapshots.tryRestore(copy, directory.resolve("data"));
         assertEquals(3, refused.code());
         assertTrue(refused.err().contains("--skip-hash-check"), refused.err());
@@ -118,11 +120,17 @@ class EtcdFormatTest {
     @Test
     void keysAreCountedInPartsWhenTheyDoNotFitInMemory() throws IOException {
         Path file = snapshots.convert(snapshots.save(Snapshots.generate(1)));
-        SnapshotFile snapshot = SnapshotFile.open(file, DigestCheck.REQUIRED);
-        long inParts = SnapshotSummary.of(snapshot, 500).keys();
-        assertTrue(inParts > 10);
-        assertEquals(SnapshotSummary.of(snapshot, Long.MAX_VALUE).keys(), inParts);
-        Snapshots.load(snapshots.restore(file), machine -> assertEquals(machine.keys(), inParts));
+        try (SnapshotFile snapshot =
+                SnapshotFile.open(
+                        Path.of("-"),
+                        new ByteArrayInputStream(Files.readAllBytes(file)),
+                        DigestCheck.REQUIRED)) {
+            long inParts = SnapshotSummary.of(snapshot, 500).keys();
+            assertTrue(inParts > 10);
+            assertEquals(SnapshotSummary.of(snapshot, Long.MAX_VALUE).keys(), inParts);
+            Snapshots.load(
+                    snapshots.restore(file), machine -> assertEquals(machine.keys(), inParts));
+        }
     }
 
     @Test

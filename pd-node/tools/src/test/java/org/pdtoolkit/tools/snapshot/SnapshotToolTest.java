@@ -64,7 +64,7 @@ class SnapshotToolTest {
             machine.apply(at(42), new Command.AlarmSet(new Alarm(5, Alarm.Type.NOSPACE, false)));
             try (OrderedStore.View view = store.view()) {
                 ByteArrayOutputStream content = new ByteArrayOutputStream();
-                SnapshotFormat.write(view, content);
+                SnapshotFormat.write(view, false, content);
                 assertEquals(SnapshotFormat.size(view), content.size());
                 content.write(ContentFormat.sha256().digest(content.toByteArray()));
                 saved = content.toByteArray();

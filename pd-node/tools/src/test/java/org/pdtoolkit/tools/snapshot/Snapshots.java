@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +67,10 @@ record Snapshots(Path directory) {
 
     static Data decode(Path file) throws IOException {
         Data data = new Data();
-        SnapshotFile.open(file, DigestCheck.SKIPPED).read(new ContentToKv(data));
+        try (SnapshotFile snapshot =
+                SnapshotFile.open(file, InputStream.nullInputStream(), DigestCheck.SKIPPED)) {
+            snapshot.read(new ContentToKv(data));
+        }
         return data;
     }
 
@@ -133,7 +137,7 @@ record Snapshots(Path directory) {
     private Path save(OrderedStore store) throws IOException {
         try (OrderedStore.View view = store.view()) {
             ByteArrayOutputStream content = new ByteArrayOutputStream();
-            SnapshotFormat.write(view, content);
+            SnapshotFormat.write(view, false, content);
             return write(withDigest(content.toByteArray()));
         }
     }

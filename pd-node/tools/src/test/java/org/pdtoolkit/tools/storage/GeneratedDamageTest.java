@@ -150,7 +150,7 @@ class GeneratedDamageTest {
                 machine.apply(new AppliedState(i, 1, Bytes.EMPTY), new Command.Write(put));
             }
             try (OrderedStore.View view = storage.ordered().view()) {
-                SnapshotFormat.write(view, content);
+                SnapshotFormat.write(view, false, content);
             }
         }
         return withDigest(content.toByteArray());

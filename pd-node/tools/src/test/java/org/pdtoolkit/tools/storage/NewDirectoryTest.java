@@ -1,6 +1,7 @@
 package org.pdtoolkit.tools.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.fence.PromiseFile;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
 
@@ -110,6 +112,17 @@ class NewDirectoryTest {
         Tool.runOk("convert", source, "--to", "file", "--output", link);
         assertTrue(Files.isSymbolicLink(link));
         assertEquals(Tool.picture("file", source), Tool.picture("file", volume));
+    }
+
+    @Test
+    void aCopyDoesNotAppearWithoutTheFilesBesideItsStorage() throws IOException {
+        Files.createDirectory(source.resolve(PromiseFile.NAME));
+        Path copy = folder.resolve("copy");
+        for (Path output : List.of(copy, volume)) {
+            assertEquals(1, Tool.run("convert", source, "--output", output).code());
+        }
+        assertFalse(Files.exists(copy));
+        assertEquals(List.of("lost+found"), names(volume));
     }
 
     @Test

@@ -94,7 +94,7 @@ class StorageCommandTest {
                     import @/text --data-dir @/empty --to file     | 3    | not an export
                     import @/text --data-dir @/new --to file --option a=b | 2    | option "a"
                     import @/text --data-dir @/new --to file --option a | 2    | a
-                    convert @/node --output @/new                  | 2    | --to
+                    convert @/node --output @/new --plaintext --encrypt-with @/text | 2 | exclude
                     convert @/node --to file                       | 2    | --output
                     convert @/node --from h2 --to file --output @/new | 2    | its backend is 'file'
                     convert @/nowhere --to file --output @/new     | 2    | no such directory

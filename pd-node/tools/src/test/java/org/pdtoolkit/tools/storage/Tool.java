@@ -47,7 +47,11 @@ public final class Tool {
 
     /** Runs {@code pd-node snapshot}. */
     public static Result snapshot(Object... words) {
-        return run(SnapshotCommand::run, new byte[0], words);
+        return snapshotOn(new byte[0], words);
+    }
+
+    public static Result snapshotOn(byte[] input, Object... words) {
+        return run(SnapshotCommand::run, input, words);
     }
 
     private interface Main {

@@ -85,8 +85,10 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> getConfig(HttpCall call, List<String> variables) {
-        return schedulers
-                .config(variables.get(0))
+        String name = variables.get(0);
+        return (call.rawQuery().equals("stored=true")
+                        ? schedulers.storedConfig(name)
+                        : schedulers.config(name))
                 .thenApply(config ->
                         config == null
                                 ? HttpReply.of(200, HttpResponses.TEXT, "not implements")
