@@ -8,7 +8,7 @@
 #
 # After an interruption, run 'move' or 'back': either one first completes or undoes the
 # interrupted move, on the hosts that it can reach. Progress and snapshots are kept in the
-# directory migrate.sh.state.
+# directory migrate.sh.state. The snapshots of an encrypted cluster are deleted when a run ends.
 #
 # This machine needs pdctl, pd-node and, for 'back', etcdutl. The hosts need sudo without a password.
 #   MIGRATE_SSH    the ssh command, such as "ssh -l tidb -i key"
@@ -18,6 +18,9 @@
 set -euo pipefail
 
 names=() hosts=() urls=() members=() units=() data_dirs=() details=()
+
+# The file on each host with the key of an encrypted cluster.
+master_key=''
 
 # member NAME SSH_HOST CLIENT_URL PEER_URLS UNIT DATA_DIR DETAIL...
 # UNIT and DATA_DIR are pd-server's. The details are TiUP's bin directory, or the lines of pd-node's
@@ -260,6 +263,16 @@ data_of() {
 
 check_host() { on "$1" host_check "$(unit_of "$@")" "$(data_of "$@")" >"$work/heap.$1"; }
 
+# Prints a host's master key. It passes through pipes, and is never stored on this machine.
+read_key() { on "$1" cat "$master_key" </dev/null | tr -d '[:space:]' | tr A-F a-f; }
+
+check_key() { cmp -s <(read_key 0) <(read_key "$1") || die "$master_key differs between ${names[0]} and ${names[$1]}"; }
+
+# Runs a tool of pd-node, with an option for the key if it needs one: with_key INDEX OPTION ARGUMENT...
+with_key() {
+    if [[ -n $master_key && $target == pd-node ]]; then pd-node "${@:3}" "$2" <(read_key "$1"); else pd-node "${@:3}"; fi
+}
+
 # Gets a host ready for a program, without affecting the running member.
 prepare_host() {
     if has_own_unit "$2"; then
@@ -459,7 +472,7 @@ fetch_evidence() {
     on "$1" host_send "$(data_of "$1" "$target")" "$token" | tar -xf - -C "$copy.part"
     mv "$copy.part" "$copy"
     [[ $target == pd-node ]] || return 0
-    pd-node storage inspect "$copy" --format json >"$copy.out"
+    with_key "$1" --master-key storage inspect "$copy" --format json >"$copy.out"
     mv "$copy.out" "$copy.json"
 }
 
@@ -490,13 +503,14 @@ rehearse() {
     save_pd_server
     ctl migrate check --heap "${MIGRATE_HEAP:-$(sort -n "$work"/heap.* | head -n 1)MiB}" -o table \
         ${pd_version:+--pd-version "$pd_version"} ${tiup_cluster:+--tiup "$tiup_cluster" --package "$tiup_package"}
+    [[ -z $master_key || $target != pd-node ]] || each check_key
     each prepare_host "$target"
     log "trying a restore for $target"
     quietly record ctl migrate record "$work/rehearsal.json"
     save_regions
-    quietly save ctl snapshot save "$work/rehearsal.snapshot"
+    quietly save ctl snapshot save ${master_key:+--plaintext} "$work/rehearsal.snapshot"
     coproc builder {
-        pd-node snapshot restore-members --for "$target" --output "$work/build" --token "$token" \
+        with_key 0 --encrypt-with snapshot restore-members --for "$target" --output "$work/build" --token "$token" \
             ${pd_version:+--pd-version "$pd_version"} "${members[@]}"
     }
     build "$work/rehearsal.snapshot"
@@ -523,7 +537,7 @@ fence() {
     paused=$(date +%s%3N)
     some "$rest" retire
     lap 'stop the followers'
-    quietly save ctl -u "${urls[leader]}" snapshot save "$work/$token.snapshot" --fenced-term "$term"
+    quietly save ctl -u "${urls[leader]}" snapshot save ${master_key:+--plaintext} "$work/$token.snapshot" --fenced-term "$term"
     lap snapshot
     build "$work/$token.snapshot"
     each deliver
@@ -623,6 +637,8 @@ on_exit() {
     [[ -z ${builder[1]:-} ]] || eval "exec ${builder[1]}>&-"
     wait
     [[ ! -e $work/phase ]] || read -r phase _ <"$work/phase"
+    [[ -z $master_key ]] || rm -rf "$work"/*.snapshot "$work/build"
+    [[ -z $master_key || -n $phase ]] || rm -f "$work/regions"
     if [[ $phase == stopping && $undo_on_exit == true ]]; then
         undo
     elif [[ $phase == starting ]]; then

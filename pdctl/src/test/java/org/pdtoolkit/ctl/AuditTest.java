@@ -33,7 +33,7 @@ class AuditTest {
         pd.on(AUDIT + "20", 200, "[" + RECORD + ",{\"number\":1233,\"intact\":false}]");
         List<String> lines = run("audit").out().lines().toList();
         assertTrue(
-                lines.get(1).matches("1234 +12-24 07:00:00 +tidb +POST scheduler.* ok"),
+                lines.get(1).matches("1234 +12-24 07:00:00 +tidb +ok +changed batch: 4 -> null.*"),
                 lines.get(1));
         assertTrue(lines.get(2).matches("1233 +ALTERED"), lines.get(2));
         assertTrue(lines.stream().allMatch(line -> line.length() <= 80));

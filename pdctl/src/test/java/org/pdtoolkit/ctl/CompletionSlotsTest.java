@@ -26,6 +26,7 @@ class CompletionSlotsTest {
                     "unsafe delete-record PATH",
                     "events --region",
                     "audit show NUMBER",
+                    "audit undo NUMBER",
                     "recover --rejoin",
                     "recover --initial-cluster",
                     "migrate check --pd-version",

@@ -193,6 +193,8 @@ class DestructiveCommandsTest {
         // 'member update' sends gRPC, so MemberChangesTest checks its prompt.
         // 'config apply' reads its result back, so SettingsFileTest checks its prompt.
         assertTrue(asking.remove("config apply"));
+        // 'audit undo' asks through the same code.
+        assertTrue(asking.remove("audit undo"));
         // 'store restart' runs a program, so StoreRestartTest checks its prompt.
         assertEquals(
                 Set.of(

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.ctl.EtcdServer.proto;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +18,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -119,6 +123,37 @@ class SnapshotSaveTest {
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         assertEquals("7", Trees.text(Json.parse(cli.out()), "revision"));
+    }
+
+    /** Returns the bytes that {@code snapshot save -} writes, and checks its exit code. */
+    private byte[] pipe(int exit) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        String[] words = {"-u", member.url(), "snapshot", "save", "-"};
+        assertEquals(
+                exit,
+                Main.run(
+                        words,
+                        InputStream.nullInputStream(),
+                        out,
+                        new ByteArrayOutputStream(),
+                        Map.of()));
+        return out.toByteArray();
+    }
+
+    @Test
+    void aPipeGetsTheChecksumOnlyIfItMatches() {
+        assertArrayEquals(snapshot, pipe(0));
+        snapshot[100] ^= 1;
+        assertArrayEquals(Arrays.copyOf(snapshot, snapshot.length - 32), pipe(1));
+    }
+
+    @Test
+    void theSnapshotOfAnEncryptedMemberIsNotSavedUnasked() throws IOException {
+        byte[] start = "PDEXPORT\0\0\0\3".getBytes(StandardCharsets.US_ASCII);
+        System.arraycopy(start, 0, snapshot, 0, start.length);
+        assertEquals(7, save(member.url()).exit());
+        assertUnchanged();
+        assertTrue(save(member.url(), "--plaintext").err().contains("checksum does not match"));
     }
 
     @ParameterizedTest
@@ -245,7 +280,6 @@ class SnapshotSaveTest {
     @ValueSource(
             strings = {
                 "",
-                "-",
                 "DIR",
                 "DIR/new/",
                 "DIR/missing/file",

@@ -114,8 +114,9 @@ public record JsonFile(String name, String text, Located root) {
         return CtlException.usage(name + ":" + line + ": invalid JSON: " + why, hint);
     }
 
-    /** Returns a usage error that names the file and the line of a value. */
+    /** Returns a usage error that names the file, and the line of a value that has one. */
     public CtlException error(Located at, String message, String hint) {
-        return CtlException.usage(name + ":" + at.line() + ": " + message, hint);
+        return CtlException.usage(
+                name + (at.line() == 0 ? "" : ":" + at.line()) + ": " + message, hint);
     }
 }

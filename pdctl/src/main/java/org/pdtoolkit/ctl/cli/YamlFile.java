@@ -69,12 +69,17 @@ public final class YamlFile extends YamlReader {
         }
     }
 
-    private static String standardInput(Session session) {
+    /** Throws if standard input supplies the commands of the session. */
+    public static void requireFreeInput(Session session) {
         if (session.interactive() || session.location().startsWith("line ")) {
             throw CtlException.usage(
                     "cannot read the file from standard input, which has the commands",
                     "give the name of a file");
         }
+    }
+
+    private static String standardInput(Session session) {
+        requireFreeInput(session);
         try {
             StringWriter text = new StringWriter();
             BomText.reader(session.console().in()).transferTo(text);

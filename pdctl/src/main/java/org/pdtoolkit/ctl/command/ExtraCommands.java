@@ -4,6 +4,7 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.command.cluster.AuditCommand;
 import org.pdtoolkit.ctl.command.cluster.CertsCommand;
+import org.pdtoolkit.ctl.command.config.SettingsUndo;
 import org.pdtoolkit.ctl.command.context.ContextCommand;
 import org.pdtoolkit.ctl.command.debug.DebugCommand;
 import org.pdtoolkit.ctl.command.doctor.DoctorCommand;
@@ -58,7 +59,7 @@ final class ExtraCommands {
     static CommandNode of(String name) {
         return switch (name) {
             case "events" -> EventsCommand.node();
-            case "audit" -> AuditCommand.node();
+            case "audit" -> AuditCommand.node().with(SettingsUndo.node(AuditCommand::named));
             case "certs" -> CertsCommand.node();
             case "wait" -> WaitCommand.node();
             case "snapshot" -> SnapshotCommand.node();

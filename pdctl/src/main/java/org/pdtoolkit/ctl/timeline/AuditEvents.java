@@ -188,10 +188,14 @@ public final class AuditEvents {
 
     /** Returns the setting that contains the changed fields, if their names are store ids. */
     private static String fieldPrefix(Entry record) {
-        return record.is(StoreApi.SET_LIMIT, StoreApi.SET_LIMITS) ? "store-limit." : "";
+        return record.is(StoreApi.SET_LIMIT, StoreApi.SET_LIMITS)
+                        && !ConfigApi.SCHEDULE.matches(record.subject())
+                ? "store-limit."
+                : "";
     }
 
-    private static String text(Entry record) {
+    /** Says what a request did, or returns an empty string if the record does not show that. */
+    public static String action(Entry record) {
         List<Change> all = record.changes();
         // A change without a field name, such as a new scheduler, says less than its request.
         List<Change> changes = all.stream().filter(c -> !c.field().isEmpty()).toList();
@@ -202,10 +206,9 @@ public final class AuditEvents {
         if (changes.size() > shown.size()) {
             shown.add("and " + (changes.size() - shown.size()) + " more");
         }
-        String result = result(record);
-        String body = cut(record.body().replaceAll("\\s+", " "), BODY_CHARS_MAX);
+
         ChangeSentences sentences = new ChangeSentences(record);
-        String action = result.equals("ok") ? sentences.sentence() : "";
+        String action = result(record).equals("ok") ? sentences.sentence() : "";
         if (action.isEmpty() && !shown.isEmpty()) {
             String subject = sentences.subject();
             action =
@@ -213,6 +216,14 @@ public final class AuditEvents {
                             + (subject.isEmpty() ? "" : subject + ": ")
                             + String.join(", ", shown);
         }
+        return action;
+    }
+
+    private static String text(Entry record) {
+        List<Change> all = record.changes();
+        String result = result(record);
+        String body = cut(record.body().replaceAll("\\s+", " "), BODY_CHARS_MAX);
+        String action = action(record);
         List<String> remarks = new ArrayList<>();
         if (!action.isEmpty()) {
             remarks.add(record.request());

@@ -17,12 +17,17 @@ import org.pdtoolkit.api.OutageApi;
 import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.api.SchedulingApi;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.ctl.timeline.RecordedChange.Kind;
 
 /** Says in words what a successful audited request did, where a list of fields would not. */
 record ChangeSentences(Entry record) {
 
+    private static final int CLAUSES_MAX = 3;
+    private static final int VALUE_CHARS_MAX = 80;
     private static final Pattern SETTING =
             Pattern.compile("\"(?:schedule\\.)?([\\w.-]+)\"\\s*:\\s*\"?([\\w.-]*)");
 
@@ -78,7 +83,47 @@ record ChangeSentences(Entry record) {
         }
         return record.is(OutageApi.BEGIN_MAINTENANCE, OutageApi.END_MAINTENANCE)
                 ? maintenance()
-                : "";
+                : settings();
+    }
+
+    /** Describes the changes of what a settings file holds, if the record has no others. */
+    private String settings() {
+        List<RecordedChange> changes = RecordedChange.of(record);
+        if (changes.stream().anyMatch(change -> change.kind() == Kind.OTHER)) {
+            return "";
+        }
+        boolean scheduler = changes.stream().anyMatch(change -> change.kind() == Kind.SCHEDULER);
+        List<String> clauses =
+                changes.stream()
+                        .filter(change -> !scheduler || change.kind() == Kind.SCHEDULER)
+                        .map(ChangeSentences::clause)
+                        .toList();
+        return clauses.stream().limit(CLAUSES_MAX).collect(Collectors.joining("; "))
+                + (clauses.size() > CLAUSES_MAX
+                        ? "; and " + (clauses.size() - CLAUSES_MAX) + " more"
+                        : "");
+    }
+
+    private static String clause(RecordedChange change) {
+        if (change.kind() == Kind.SCHEDULER) {
+            return (change.after().equals(true) ? "added " : "removed ") + change.name();
+        } else if (change.after() == null) {
+            return "removed " + change.name() + ", which was " + shown(change.before());
+        }
+        return change.before() == null
+                ? "set " + change.name() + " to " + shown(change.after())
+                : "changed "
+                        + change.name()
+                        + " from "
+                        + shown(change.before())
+                        + " to "
+                        + shown(change.after());
+    }
+
+    private static String shown(Object value) {
+        return SafeText.cut(
+                value instanceof String text && !text.isEmpty() ? text : Json.compact(value),
+                VALUE_CHARS_MAX);
     }
 
     private String temporary(Duration ttl) {

@@ -270,7 +270,13 @@ public record HistoryGroup(List<MemberReport> reports) {
                                 .orElse(report)
                                 .source();
                 copies.putIfAbsent(
-                        nameOf(report), new OnlyCopy(nameOf(report), source, index, damage));
+                        nameOf(report),
+                        new OnlyCopy(
+                                nameOf(report),
+                                source,
+                                index,
+                                damage,
+                                report.identity().encrypted()));
             }
         }
         return List.copyOf(copies.values());

@@ -33,6 +33,7 @@ public record MemberIdentity(
         List<RefusedPeer> refusedPeers,
         String state,
         String storageDamage,
+        boolean encrypted,
         Optional<RegionLoad> load,
         Map<String, Long> newVoters) {
 
@@ -58,6 +59,7 @@ public record MemberIdentity(
                 refusedPeers,
                 "",
                 "",
+                false,
                 Optional.empty(),
                 Map.of());
     }
@@ -143,6 +145,7 @@ public record MemberIdentity(
                 self.refusedPeers(),
                 self.state(),
                 self.storageDamage(),
+                self.encrypted(),
                 Optional.ofNullable(self.loading())
                         .map(load -> new RegionLoad(load.regions(), load.servesTimestamps())),
                 self.newVoters().stream()

@@ -25,7 +25,7 @@ public final class AuditCommand {
 
     private static final String EXAMPLE = "pdctl audit --limit 100";
     private static final String SHOW = "pdctl audit show 12";
-    private static final int REQUEST_CHARS_MAX = 34;
+    private static final String UNDO = "pdctl audit undo 12";
 
     private AuditCommand() {}
 
@@ -110,15 +110,25 @@ public final class AuditCommand {
         long number = call.arguments().isEmpty() ? 0 : positive(call.argument(0), SHOW);
         Object tree =
                 Json.parse(fetchEvenIfStale(call, number == 0 ? "1" : "1&before=" + (number + 1)));
+        Entry record = only(tree, number);
+        call.show(
+                new TabularResponse(
+                        Json.pretty(((List<?>) tree).getFirst()), json -> details(json, record)));
+    }
+
+    /** Returns the record whose number is the first argument. Needs a quorum. */
+    public static Entry named(Invocation call) {
+        long number = positive(call.argument(0), UNDO);
+        return only(Json.parse(fetch(call, "1&before=" + (number + 1))), number);
+    }
+
+    private static Entry only(Object tree, long number) {
         List<Entry> found = AuditEvents.entries(tree);
         if (found.isEmpty() || (number != 0 && found.getFirst().number() != number)) {
             throw CtlException.notFound(
                     "audit record not found", "'pdctl audit' lists the retained records");
         }
-        call.show(
-                new TabularResponse(
-                        Json.pretty(((List<?>) tree).getFirst()),
-                        json -> details(json, found.getFirst())));
+        return found.getFirst();
     }
 
     private static void verify(Invocation call) {
@@ -140,18 +150,16 @@ public final class AuditCommand {
     private static Table columns(Object records) {
         List<List<String>> rows = new ArrayList<>();
         for (Entry record : AuditEvents.entries(records)) {
-            String request = record.request();
+            String action = AuditEvents.action(record);
             rows.add(
                     List.of(
                             Long.toString(record.number()),
                             record.time().replaceFirst("^.{5}(.{5})T(.{8}).*", "$1 $2"),
                             who(record),
-                            request.length() > REQUEST_CHARS_MAX
-                                    ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
-                                    : request,
-                            record.intact() ? AuditEvents.result(record) : "ALTERED"));
+                            record.intact() ? AuditEvents.result(record) : "ALTERED",
+                            action.isEmpty() ? record.request().strip() : action));
         }
-        return new Table(List.of("NO", "TIME (UTC)", "WHO", "REQUEST", "RESULT"), rows);
+        return new Table(List.of("NO", "TIME (UTC)", "WHO", "RESULT", "CHANGE"), rows);
     }
 
     /** Lists every field of the JSON, also one that an edit has added. */

@@ -1,11 +1,13 @@
 package org.pdtoolkit.ctl.command.config;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -41,15 +43,12 @@ final class LiveSchedulers {
                     "read-priorities", List.of("byte", "key"),
                     "write-leader-priorities", List.of("key", "byte"));
 
-    private final PdClient client;
     private final Settings version;
     private final Map<String, Map<String, Object>> running = new TreeMap<>();
     private final List<String> tasks = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
-    LiveSchedulers(PdClient client, String clusterId, ConfigApi.Config config) {
-        this.client = client;
-        version = Settings.DEFAULTS.with(Setting.CLUSTER_VERSION, config.clusterVersion());
+    static LiveSchedulers read(PdClient client, String clusterId, ConfigApi.Config config) {
         List<String> names = client.schedulers();
         if (names.isEmpty()
                 && config.schedule().schedulersV2().stream().anyMatch(entry -> !entry.disable())) {
@@ -57,16 +56,35 @@ final class LiveSchedulers {
                     "cannot read the schedulers: the leader has not started them yet",
                     "a new leader waits up to 5 minutes for the stores' heartbeats; try again");
         }
+        return new LiveSchedulers(
+                names,
+                name -> read(client, name),
+                name -> ClusterConfig.storedScheduler(client, clusterId, name),
+                config);
+    }
+
+    /**
+     * Collects the schedulers.
+     *
+     * @param shown returns the settings that a scheduler shows
+     * @param stored returns a scheduler's record, or null
+     */
+    LiveSchedulers(
+            Collection<String> names,
+            Function<String, Object> shown,
+            Function<String, Object> stored,
+            ConfigApi.Config config) {
+        version = Settings.DEFAULTS.with(Setting.CLUSTER_VERSION, config.clusterVersion());
         for (String name : names) {
             if (isTask(name)) {
                 tasks.add(name);
             } else {
-                running.put(name, settings(name, read(name)));
+                running.put(name, settings(name, shown.apply(name)));
             }
         }
         tasks.sort(null);
         if (running.containsKey(HOT) && Feature.QUERY_STATISTICS.supported(version)) {
-            replaceSubstitutes(running.get(HOT), clusterId);
+            replaceSubstitutes(running.get(HOT), stored);
         }
     }
 
@@ -95,7 +113,14 @@ final class LiveSchedulers {
                 .map(json -> settings(name, Json.parse(json)));
     }
 
-    private Object read(String name) {
+    /** Returns the canonical settings that a scheduler shows when it has just been added. */
+    Map<String, Object> initial(String name) {
+        Map<String, Object> initial = new TreeMap<>(defaults(name).orElse(Map.of()));
+        initial.replaceAll((key, value) -> ValueType.canonical(key, inEffect(key, value)));
+        return initial;
+    }
+
+    private static Object read(PdClient client, String name) {
         // Older versions of PD have no endpoint for a scheduler without settings.
         return CtlException.tolerating(
                         CtlException::isMissingRoute, () -> ClusterConfig.scheduler(client, name))
@@ -126,12 +151,12 @@ final class LiveSchedulers {
      * Reads the stored priorities if those shown may be substitutes. A new leader shows substitutes
      * until the scheduler first runs, which it does not while it is paused or scheduling is halted.
      */
-    private void replaceSubstitutes(Map<String, Object> shown, String clusterId) {
+    private void replaceSubstitutes(Map<String, Object> shown, Function<String, Object> records) {
         if (SUBSTITUTES.keySet().stream().anyMatch(key -> usesNewerLoad(shown.get(key)))) {
             return;
         }
         try {
-            Object record = ClusterConfig.storedScheduler(client, clusterId, HOT);
+            Object record = records.apply(HOT);
             Object stored = record == null ? defaults(HOT).orElseThrow() : record;
             for (String key : SUBSTITUTES.keySet()) {
                 if (usesNewerLoad(Json.fields(stored).get(key))) {

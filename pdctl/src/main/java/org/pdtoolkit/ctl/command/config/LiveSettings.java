@@ -6,11 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.api.MemberApi.Members;
 import org.pdtoolkit.api.Route;
+import org.pdtoolkit.api.SavedSettings;
 import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -23,7 +25,10 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
-/** What a settings file can name, as the cluster has it now. Each part is read once, on demand. */
+/**
+ * What a settings file can name, as a cluster or its snapshot has it. Each part is read once, on
+ * demand.
+ */
 final class LiveSettings {
     static final String GET = "get the configuration";
     static final String ADD_PEER = "add-peer-limit";
@@ -53,7 +58,9 @@ final class LiveSettings {
             Map<String, String> labels,
             Map<String, Object> numbers) {}
 
+    /** Null for a snapshot, all of whose parts are there from the start. */
     private final PdClient client;
+
     private final Members members;
     private final Map<String, Object> whole = new LinkedHashMap<>();
     private final ConfigApi.Config config;
@@ -68,6 +75,26 @@ final class LiveSettings {
         whole.putAll(Json.fields(wholeConfig()));
         SECTIONS.forEach((section, route) -> whole.put(section, client.get(GET, route.raw())));
         config = Json.convert(ConfigApi.Config.class, whole);
+        selectSettings();
+    }
+
+    LiveSettings(SavedSettings saved) {
+        client = null;
+        members = saved.members();
+        whole.putAll(saved.config());
+        config = Json.convert(ConfigApi.Config.class, whole);
+        selectSettings();
+        rules = ManagedRules.of(saved.rules());
+        schedulers =
+                new LiveSchedulers(
+                        saved.schedulers().keySet(),
+                        saved.schedulers()::get,
+                        saved.storedSchedulers()::get,
+                        config);
+        setStores(saved.stores().stream());
+    }
+
+    private void selectSettings() {
         for (SettingValues.Setting one : SettingValues.flatten("", ClusterConfig.settings(whole))) {
             if (!(one.value() instanceof Map<?, ?>)
                     && !one.path().matches("(cluster-version|label-property|.*meta-service-).*")) {
@@ -114,7 +141,11 @@ final class LiveSettings {
 
     /** Returns the value that PD shows for max-merge-region-keys if that is 0. */
     Object derivedMergeKeys() {
-        return value(Setting.MAX_MERGE_REGION_SIZE) instanceof JsonNumber size
+        return mergeKeysOf(value(Setting.MAX_MERGE_REGION_SIZE));
+    }
+
+    static Object mergeKeysOf(Object mergeSize) {
+        return mergeSize instanceof JsonNumber size
                 ? new JsonNumber(
                         new BigDecimal(size.text())
                                 .multiply(BigDecimal.valueOf(KEYS_PER_MIB))
@@ -159,7 +190,7 @@ final class LiveSettings {
 
     LiveSchedulers schedulers() {
         if (schedulers == null) {
-            schedulers = new LiveSchedulers(client, clusterId(), config);
+            schedulers = LiveSchedulers.read(client, clusterId(), config);
         }
         return schedulers;
     }
@@ -167,26 +198,38 @@ final class LiveSettings {
     /** Returns the stores in the order of their ids. */
     Map<String, Store> stores() {
         if (stores == null) {
-            List<StoreStatus> all = StoreStatus.readListed(client);
-            stores =
-                    new TreeMap<>(
-                            Comparator.comparingInt(String::length)
-                                    .thenComparing(Comparator.naturalOrder()));
-            all.stream().map(this::store).forEach(store -> stores.put(store.id(), store));
+            setStores(
+                    StoreStatus.readListed(client).stream()
+                            .map(store ->
+                                    new SavedSettings.Store(
+                                            store.idText(),
+                                            store.address(),
+                                            store.isOffline(),
+                                            store.labels(),
+                                            store.status().leaderWeight(),
+                                            store.status().regionWeight())));
         }
         return stores;
     }
 
-    private Store store(StoreStatus store) {
-        String id = store.idText();
+    private void setStores(Stream<SavedSettings.Store> all) {
+        stores =
+                new TreeMap<>(
+                        Comparator.comparingInt(String::length)
+                                .thenComparing(Comparator.naturalOrder()));
+        all.forEach(store -> stores.put(store.id(), store(store)));
+    }
+
+    private Store store(SavedSettings.Store store) {
+        String id = store.id();
         StoreApi.Limit limit = config.schedule().storeLimit().get(id);
         Map<String, Object> numbers = new LinkedHashMap<>();
         numbers.put(ADD_PEER, limit == null ? null : JsonNumber.of(limit.addPeer()));
         numbers.put(REMOVE_PEER, limit == null ? null : JsonNumber.of(limit.removePeer()));
-        numbers.put(LEADER_WEIGHT, JsonNumber.of(store.status().leaderWeight()));
-        numbers.put(REGION_WEIGHT, JsonNumber.of(store.status().regionWeight()));
+        numbers.put(LEADER_WEIGHT, JsonNumber.of(store.leaderWeight()));
+        numbers.put(REGION_WEIGHT, JsonNumber.of(store.regionWeight()));
         numbers.replaceAll((name, value) -> ValueType.NUMBER.parse(value));
-        return new Store(id, store.address(), store.isOffline(), store.labels(), numbers);
+        return new Store(id, store.address(), store.offline(), store.labels(), numbers);
     }
 
     Members members() {

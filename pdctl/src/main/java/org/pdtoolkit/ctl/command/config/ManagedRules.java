@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,28 +21,28 @@ final class ManagedRules {
 
     /** Reads the groups that no program owns. TiDB's may be huge, and are skipped in the stream. */
     static RuleSet read(PdClient client) {
-        Map<Rule.Key, Rule> rules = new TreeMap<>();
-        Map<String, RuleGroup> groups = new TreeMap<>();
+        List<RuleApi.Bundle> bundles = new ArrayList<>();
         client.read(
                 RuleGroups.GET,
                 RuleApi.BUNDLES,
                 body -> {
-                    rules.clear();
-                    groups.clear();
+                    bundles.clear();
                     RuleApi.forEachBundle(
-                            body,
-                            id -> RuleOwner.programOf(id).isEmpty(),
-                            bundle -> {
-                                String id = bundle.groupId();
-                                groups.put(
-                                        id,
-                                        new RuleGroup(
-                                                id, bundle.groupIndex(), bundle.groupOverride()));
-                                bundle.rules().stream()
-                                        .map(rule -> rule.input().stored())
-                                        .forEach(rule -> rules.put(rule.key(), rule));
-                            });
+                            body, id -> RuleOwner.programOf(id).isEmpty(), bundles::add);
                 });
+        return of(bundles);
+    }
+
+    static RuleSet of(List<RuleApi.Bundle> bundles) {
+        Map<Rule.Key, Rule> rules = new TreeMap<>();
+        Map<String, RuleGroup> groups = new TreeMap<>();
+        for (RuleApi.Bundle bundle : bundles) {
+            String id = bundle.groupId();
+            groups.put(id, new RuleGroup(id, bundle.groupIndex(), bundle.groupOverride()));
+            bundle.rules().stream()
+                    .map(rule -> rule.input().stored())
+                    .forEach(rule -> rules.put(rule.key(), rule));
+        }
         rules.putIfAbsent(RuleSet.DEFAULT_RULE, null);
         return RuleSet.defaults(Settings.DEFAULTS).with(rules, groups);
     }

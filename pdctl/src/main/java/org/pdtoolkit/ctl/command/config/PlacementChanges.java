@@ -41,7 +41,7 @@ import org.pdtoolkit.units.Located;
 final class PlacementChanges {
 
     static final String GROUP_ID = "group_id";
-    private static final String RULES = "rules";
+    static final String RULES = "rules";
     private static final String INDEX = "group_index";
     private static final String OVERRIDE = "group_override";
 

@@ -1,9 +1,14 @@
 package org.pdtoolkit.ctl.command.config;
 
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
+import org.pdtoolkit.api.SavedSettings;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
+import org.pdtoolkit.ctl.cli.NodeProgram;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.cli.YamlFile;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -17,6 +22,7 @@ import org.pdtoolkit.ctl.render.SafeText;
 /** {@code config export}, {@code config diff} and {@code config apply}. */
 final class SettingsCommands {
     private static final String PRUNE = "--prune";
+    private static final String SNAPSHOT = "--snapshot";
     private static final String OTHER_CLUSTER = "--other-cluster";
 
     private SettingsCommands() {}
@@ -29,6 +35,10 @@ final class SettingsCommands {
                 .readsBundle()
                 .schema(SettingsExport.Document.class)
                 .option("--out", "FILE", "write to this file instead of standard output")
+                .option(
+                        SNAPSHOT,
+                        "FILE",
+                        "read a backup instead of the cluster; - for standard input")
                 .about(
                         "The file has the settings, placement rules, schedulers, the labels,"
                                 + " limits and weights of the stores, and the leader priorities of"
@@ -36,7 +46,9 @@ final class SettingsCommands {
                         "It leaves out the rules of TiDB, its operator and BR, temporary values,"
                                 + " and schedulers that act on given stores or keys, such as"
                                 + " evict-leader-scheduler.")
-                .example("pdctl config export --out cluster.yaml");
+                .example(
+                        "pdctl config export --out cluster.yaml",
+                        "pdctl config export --snapshot pd.snapshot | pdctl config diff -");
     }
 
     static CommandNode diff() {
@@ -86,12 +98,19 @@ final class SettingsCommands {
     }
 
     private static void export(Invocation call) {
+        String snapshot = call.option(SNAPSHOT);
         SettingsExport export =
                 call.withProgress(
                         "reading the settings",
-                        () -> new SettingsExport(new LiveSettings(call.client())));
+                        () ->
+                                new SettingsExport(
+                                        snapshot == null
+                                                ? new LiveSettings(call.client())
+                                                : saved(call, snapshot)));
         note(call, export.notes());
-        noteTemporary(call, TemporarySettings.read(call.client()));
+        if (snapshot == null) {
+            noteTemporary(call, TemporarySettings.read(call.client()));
+        }
         String file = PlacementRules.fileOr(call, "--out", YamlFile.STANDARD_INPUT);
         if (file.equals(YamlFile.STANDARD_INPUT)) {
             call.show(export);
@@ -99,6 +118,38 @@ final class SettingsCommands {
             boolean json = call.settings().format() == Format.JSON || file.endsWith(".json");
             UserFiles.write(
                     call, "settings", file, json ? Json.pretty(export.tree()) : export.raw());
+        }
+    }
+
+    /** Lets pd-node read a snapshot, so that the readers of its records are not repeated here. */
+    private static LiveSettings saved(Invocation call, String snapshot) {
+        File file = new File(UserFiles.expandHome(call, snapshot));
+        Redirect input = Redirect.INHERIT;
+        if (snapshot.equals(YamlFile.STANDARD_INPUT)) {
+            YamlFile.requireFreeInput(call.session());
+        } else if (file.exists() && !file.isDirectory()) {
+            input = Redirect.from(file);
+        } else {
+            throw CtlException.usage(
+                    "no such file: " + snapshot, "give a file from 'pdctl snapshot save'");
+        }
+        try {
+            // A pipe's name means nothing to the child process.
+            String name =
+                    input != Redirect.INHERIT && file.isFile()
+                            ? file.getCanonicalPath()
+                            : YamlFile.STANDARD_INPUT;
+            SavedSettings saved =
+                    Json.read(
+                            SavedSettings.class,
+                            NodeProgram.json(input, "snapshot", "settings", name));
+            note(call, saved.problems());
+            return new LiveSettings(saved);
+        } catch (IOException e) {
+            throw CtlException.failed(
+                    "cannot read the snapshot: " + e.getMessage(),
+                    "this needs pd-node on this machine, and an intact snapshot",
+                    e);
         }
     }
 

@@ -73,7 +73,7 @@ record AuditFilter(Sanitizer sanitizer) {
         boolean keyspace = record.isUnder(KeyspaceApi.KEYSPACES);
         return switch (name) {
             case "summary" -> sanitizer.redacts() ? "" : sanitizer.text(text);
-            case "target" -> target(text);
+            case "target", "subject" -> target(text);
             case "body" -> record.method().equals("gRPC") ? proto(text) : json(text);
             case "result" -> {
                 Matcher outcome = OUTCOME.matcher(text);

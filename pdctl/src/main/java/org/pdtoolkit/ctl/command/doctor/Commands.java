@@ -29,7 +29,7 @@ final class Commands {
 
     /** Returns the command that saves a snapshot of this very member. */
     String save(OnlyCopy copy) {
-        String words = "snapshot save --allow-stale " + copy.file();
+        String words = copy.saveCommand() + " " + copy.file();
         return ShellCommands.redirected(pdctl(words), words, List.of(copy.address()));
     }
 

@@ -31,7 +31,10 @@ record MemberSettings(Object config, Object defaults) {
                     "security.cert-path",
                     "security.key-path",
                     "security.cert-allowed-cn",
-                    "security.redact-info-log");
+                    "security.redact-info-log",
+                    "security.encryption.data-encryption-method",
+                    "security.encryption.master-key.type",
+                    "security.encryption.master-key.path");
 
     /** These keys move together, because the election timeout must span several ticks. */
     private static final List<String> RAFT_TIMING = List.of("tick-interval", "election-interval");

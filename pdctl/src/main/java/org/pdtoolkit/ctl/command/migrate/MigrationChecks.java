@@ -386,14 +386,18 @@ final class MigrationChecks {
                     "switch PD to its normal mode and stop the microservices");
         }
         ConfigApi.Config config = cluster.settings();
-        String encryption = config.encryption();
-        if (!Set.of("", "plaintext").contains(encryption)) {
-            report.failed(
-                    "features",
-                    "encryption at rest (" + encryption + ") is on, which pd-node lacks",
-                    "set security.encryption.data-encryption-method to plaintext, or"
-                            + " stay on pd-server");
-        }
+        config.masterKey()
+                .filter(key -> !key.type().equals("file") || !key.path().startsWith("/"))
+                .ifPresent(key ->
+                        report.failed(
+                                "features",
+                                ("encryption at rest uses a master key of type '%s'"
+                                                + " at '%s', but the move needs a file with an"
+                                                + " absolute path")
+                                        .formatted(key.type(), key.path()),
+                                "put a key file on each host, name it in"
+                                        + " [security.encryption.master-key], and restart"
+                                        + " the members"));
         if (config.enableLocalTso()) {
             report.failed(
                     "features",

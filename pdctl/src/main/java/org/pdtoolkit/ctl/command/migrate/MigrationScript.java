@@ -89,6 +89,10 @@ final class MigrationScript {
         text.append("pd_version=").append(quoted(cluster.version())).append('\n');
         text.append("cluster_id=").append(quoted(cluster.id())).append('\n');
         text.append("pdctl_flags=(").append(words(tlsFlags().stream())).append(")\n");
+        cluster.settings()
+                .masterKey()
+                .ifPresent(
+                        key -> text.append("master_key=").append(quoted(key.path())).append('\n'));
         text.append("deployment=").append(tiup ? "tiup" : "systemd").append('\n');
         if (tiup) {
             text.append("tiup_cluster=").append(quoted(call.option(TIUP))).append('\n');

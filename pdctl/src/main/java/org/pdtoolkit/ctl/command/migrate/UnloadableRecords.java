@@ -2,14 +2,14 @@ package org.pdtoolkit.ctl.command.migrate;
 
 import java.io.IOException;
 import java.io.Writer;
-import java.net.URI;
-import java.net.URL;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.NodeProgram;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 
@@ -61,38 +61,10 @@ final class UnloadableRecords {
     }
 
     private static List<Problem> check(String clusterId, Path input) throws IOException {
-        String program = pdNode();
-        Process process =
-                new ProcessBuilder(program, "snapshot", "check-records", clusterId)
-                        .redirectInput(input.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        try {
-            String output =
-                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            // The JVM may print notes before the result.
-            String last = output.strip().lines().reduce("", (earlier, line) -> line);
-            if (process.onExit().join().exitValue() == 0 && last.startsWith("[")) {
-                return Json.readList(Problem.class, last);
-            }
-            throw new IOException(program + " failed: " + output.strip());
-        } finally {
-            process.destroy();
-        }
-    }
-
-    /** Returns the launcher that was installed with this pdctl, or else the one on the path. */
-    private static String pdNode() throws IOException {
-        URL jar = UnloadableRecords.class.getProtectionDomain().getCodeSource().getLocation();
-        for (Path at = Path.of(URI.create(jar.toString())).toRealPath();
-                at != null;
-                at = at.getParent()) {
-            if (at.endsWith("pdctl")) {
-                Path launcher = at.resolveSibling("scripts/pd-node");
-                return Files.isExecutable(launcher) ? launcher.toString() : "pd-node";
-            }
-        }
-        return "pd-node";
+        return Json.readList(
+                Problem.class,
+                NodeProgram.json(
+                        Redirect.from(input.toFile()), "snapshot", "check-records", clusterId));
     }
 
     /** A record that pd-node would not load. */

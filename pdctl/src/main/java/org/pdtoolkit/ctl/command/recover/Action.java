@@ -33,7 +33,7 @@ public sealed interface Action {
     record Repair(Unit unit, List<String> endpoints) implements Action {}
 
     /** Saves a snapshot of the member at a client URL, even if it has no quorum. */
-    record Save(String endpoint, String file) implements Action {}
+    record Save(String words, String endpoint, String file) implements Action {}
 
     /** Verifies a snapshot file. */
     record CheckBackup(String file) implements Action {}

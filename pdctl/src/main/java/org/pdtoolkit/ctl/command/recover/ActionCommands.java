@@ -52,7 +52,7 @@ public record ActionCommands(
         } else if (action instanceof Action.Repair repair) {
             return List.of(clearForce(repair.unit()), repair(repair));
         } else if (action instanceof Action.Save save) {
-            String command = pdctlAt(List.of(save.endpoint()), "snapshot save --allow-stale");
+            String command = pdctlAt(List.of(save.endpoint()), save.words());
             return List.of(command + " " + quoted(save.file()));
         } else if (action instanceof Action.CheckBackup backup) {
             return List.of("pd-node snapshot status " + quoted(backup.file()));
@@ -162,7 +162,8 @@ public record ActionCommands(
         String restore =
                 String.join(
                         " ",
-                        "sudo pd-node snapshot restore restore.snapshot",
+                        "sudo pd-node snapshot restore -",
+                        "--config " + etc(unit, ".toml"),
                         "--name " + quoted(unit.name()),
                         "--data-dir " + data(unit, ""),
                         "--advertise-peer-urls " + quoted(peerUrls),
@@ -170,8 +171,7 @@ public record ActionCommands(
                         "--initial-cluster-token " + action.token());
         return List.of(
                 clearForce(unit),
-                on(unit, "umask 077 && cat > restore.snapshot") + " < " + quoted(action.file()),
-                on(unit, restore),
-                on(unit, "sudo chown -R pd-node: " + data(unit, "") + " && rm restore.snapshot"));
+                on(unit, restore) + " < " + quoted(action.file()),
+                on(unit, "sudo chown -R pd-node: " + data(unit, "")));
     }
 }

@@ -22,6 +22,13 @@ record RescueSteps(Cluster cluster, OnlyCopy copy, Plan plan) {
         for (Cluster cluster : clusters) {
             for (OnlyCopy copy : cluster.group().onlyCopies()) {
                 plan.warn(copy.name() + ": " + copy.damage());
+                if (copy.encrypted()) {
+                    plan.warn(
+                            copy.name()
+                                    + " is encrypted, but "
+                                    + copy.file()
+                                    + " will not be; delete that file after the recovery");
+                }
                 plan.act(
                         State.NEXT,
                         ("The storage of %1$s is damaged, and its memory may hold the only copy."
@@ -31,7 +38,7 @@ record RescueSteps(Cluster cluster, OnlyCopy copy, Plan plan) {
                                         + " both commands have succeeded:")
                                 .formatted(copy.name()),
                         List.of(
-                                new Action.Save(copy.address(), copy.file()),
+                                new Action.Save(copy.saveCommand(), copy.address(), copy.file()),
                                 new Action.CheckBackup(copy.file())));
             }
         }

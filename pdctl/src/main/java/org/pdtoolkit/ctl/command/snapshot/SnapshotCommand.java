@@ -11,12 +11,15 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.render.Success;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code snapshot save}: backs up the replicated data of a running cluster. */
 public final class SnapshotCommand {
     static final String SAVE = "save a snapshot";
+    static final String PLAINTEXT = "--plaintext";
+    private static final String STANDARD_OUTPUT = "-";
 
     private static final String EXAMPLE = "pdctl snapshot save pd.snapshot";
 
@@ -37,10 +40,14 @@ public final class SnapshotCommand {
                         SnapshotCommand::save)
                 .needsCluster()
                 .schema(Saved.class)
-                .argument("FILE", "the file to create or replace", CompletionSource.FILES)
+                .argument(
+                        "FILE",
+                        "the file to create or replace; - for standard output",
+                        CompletionSource.FILES)
                 .flag(
                         SnapshotSource.ALLOW_STALE,
                         "without a quorum, save the newest data that is reachable")
+                .flag(PLAINTEXT, "write FILE even if the member is encrypted, which FILE is not")
                 .option(
                         FencedLeader.OPTION,
                         "TERM",
@@ -48,14 +55,28 @@ public final class SnapshotCommand {
                 .about(
                         "The snapshot comes from the first given member that is up to date. FILE is"
                                 + " replaced only after the checksum has been verified. It has mode"
-                                + " 0600, because it contains password hashes.")
-                .example(EXAMPLE);
+                                + " 0600, because it contains password hashes.",
+                        "With -, the result goes to standard error. A stream that"
+                                + " fails lacks its checksum, so 'pd-node snapshot' refuses"
+                                + " it.")
+                .example(
+                        EXAMPLE, "pdctl snapshot save - | age -R recipients.txt > pd.snapshot.age");
         return group;
     }
 
     private static void save(Invocation call) {
-        Path target =
-                AtomicFile.target(UserFiles.expandHome(call, call.argument(0)), SAVE, EXAMPLE);
+        boolean piped = call.argument(0).equals(STANDARD_OUTPUT);
+        if (piped && call.session().console().tty().out()) {
+            throw CtlException.usage(
+                    "cannot write a snapshot to a terminal",
+                    "pipe it into another program, or give a file name");
+        }
+        Path file =
+                piped
+                        ? null
+                        : AtomicFile.target(
+                                UserFiles.expandHome(call, call.argument(0)), SAVE, EXAMPLE);
+        String target = piped ? "standard output" : file.toString();
         Connection connection = call.settings().connection();
         String term = call.option(FencedLeader.OPTION);
         FencedLeader fenced = term == null ? null : FencedLeader.await(connection, term);
@@ -72,15 +93,21 @@ public final class SnapshotCommand {
         }
         String origin = " from " + source.endpoint() + " at revision " + source.revision();
         GrpcDryRun.stopBefore(call, SAVE + origin + " to " + target, SnapshotDownload.METHOD, null);
-        SnapshotDownload download = new SnapshotDownload(target, call::note);
-        String digest =
-                download.run(
+        SnapshotDownload download =
+                new SnapshotDownload(
                         call.client(DATA_TIMEOUT).connection(),
                         source.endpoint(),
-                        fenced == null ? () -> {} : fenced::requireUnchanged);
+                        fenced == null ? () -> {} : fenced::requireUnchanged,
+                        call::note);
+        if (piped) {
+            download.toOutput(call.session().console());
+            call.note("wrote " + Sizes.text(download.bytes()) + origin + ", checksum verified");
+            return;
+        }
+        String digest = download.toFile(file, call.flag(PLAINTEXT));
         Saved details =
                 new Saved(
-                        target.toString(),
+                        target,
                         download.bytes(),
                         digest,
                         source.endpoint().toString(),

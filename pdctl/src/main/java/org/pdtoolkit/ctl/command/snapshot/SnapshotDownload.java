@@ -2,28 +2,33 @@ package org.pdtoolkit.ctl.command.snapshot;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /**
- * Streams one snapshot into a file and verifies the file. Both etcd and pd-node send a multiple of
- * 512 bytes, followed by the SHA-256 of those bytes.
+ * Streams one snapshot to a file or a pipe, and verifies it on the way. Both etcd and pd-node send
+ * a multiple of 512 bytes, followed by the SHA-256 of those bytes. That digest is passed on only
+ * once everything has succeeded, so that a reader takes any other stream for truncated.
  */
 final class SnapshotDownload {
     static final String METHOD = "etcdserverpb.Maintenance/Snapshot";
@@ -32,50 +37,115 @@ final class SnapshotDownload {
     private static final int DIGEST_BYTES = 32;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final Path target;
-    private final AtomicFile file;
+    /** The start of the snapshot of an encrypted member: a signature and version 3. */
+    private static final byte[] FROM_ENCRYPTED =
+            "PDEXPORT\0\0\0\3".getBytes(StandardCharsets.US_ASCII);
+
+    private final Connection connection;
+    private final Endpoint source;
+    private final Runnable beforeCommit;
     private final Consumer<String> progress;
+    private final MessageDigest sha256 = sha256();
+    private Target target;
+    private byte[] heldBack = {};
     private long received;
     private long reportedNanos;
 
-    SnapshotDownload(Path target, Consumer<String> progress) {
-        this.target = target;
-        this.file = new AtomicFile(target);
+    /**
+     * Where the bytes go.
+     *
+     * @param begin checks the size, and whether the member is encrypted, before the first write
+     * @param afterFailure the end of an error message
+     */
+    private record Target(
+            BiConsumer<Long, Boolean> begin, Consumer<byte[]> write, String afterFailure) {}
+
+    /**
+     * Prepares one download.
+     *
+     * @param beforeCommit runs after the download, and throws to discard it
+     */
+    SnapshotDownload(
+            Connection connection,
+            Endpoint source,
+            Runnable beforeCommit,
+            Consumer<String> progress) {
+        this.connection = connection;
+        this.source = source;
+        this.beforeCommit = beforeCommit;
         this.progress = progress;
     }
 
-    /** Returns the size of the saved file. */
+    /** Returns the size of the snapshot. */
     long bytes() {
         return received;
     }
 
+    /** Writes the snapshot to standard output, and returns its digest in hex. */
+    String toOutput(Console console) {
+        return run(
+                new Target((bytes, encrypted) -> {}, console::write, "the output is incomplete"));
+    }
+
     /**
-     * Saves the snapshot and returns its digest in hex.
+     * Saves the snapshot, and returns its digest in hex.
      *
-     * @param beforeCommit runs after the download, and throws to discard it
+     * @param plaintext whether the user has asked for a plain copy of an encrypted member
      */
-    String run(Connection connection, Endpoint source, Runnable beforeCommit) {
+    String toFile(Path path, boolean plaintext) {
+        AtomicFile file = new AtomicFile(path);
+        BiConsumer<Long, Boolean> begin =
+                (bytes, encrypted) -> {
+                    if (encrypted && !plaintext) {
+                        throw CtlException.refused(
+                                source + " encrypts its data, and the file would not be encrypted",
+                                "pipe 'snapshot save -' into a program such as age, or pass "
+                                        + SnapshotCommand.PLAINTEXT);
+                    }
+                    requireSpace(path, bytes);
+                };
+        Consumer<byte[]> write =
+                bytes -> {
+                    try {
+                        file.write(bytes);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                };
         try (file) {
             file.open();
-            receive(connection, source);
-            String digest = verify(file.sync());
-            beforeCommit.run();
+            String digest = run(new Target(begin, write, path + " was not changed"));
+            file.sync();
             file.commit();
             return digest;
         } catch (IOException e) {
-            throw writeFailed(e);
+            throw writeFailed(path, file, e);
         } catch (UncheckedIOException e) {
-            throw writeFailed(e.getCause());
+            throw writeFailed(path, file, e.getCause());
         }
     }
 
-    private void receive(Connection connection, Endpoint source) {
+    private String run(Target chosen) {
+        target = chosen;
+        receive();
+        if (received < UNIT_BYTES || received % UNIT_BYTES != DIGEST_BYTES) {
+            throw corrupt("it has " + received + " bytes and does not end with a checksum");
+        }
+        if (!Arrays.equals(sha256.digest(), heldBack)) {
+            throw corrupt("its checksum does not match its content");
+        }
+        beforeCommit.run();
+        target.write().accept(heldBack);
+        return HexFormat.of().formatHex(heldBack);
+    }
+
+    private void receive() {
         try {
             GrpcCall.rescuing(connection).stream(
                     SnapshotCommand.SAVE, source, METHOD, new ProtoMessage(), this::append);
         } catch (CtlException e) {
             Cancellation.check();
-            if (received == 0) {
+            if (received == 0 || e.exit() == ExitCode.BROKEN_PIPE) {
                 throw e;
             }
             throw new CtlException(
@@ -84,8 +154,7 @@ final class SnapshotDownload {
                             + ", after "
                             + Sizes.text(received)
                             + "; "
-                            + target
-                            + " was not changed",
+                            + target.afterFailure(),
                     "check the member with 'pdctl health', then run the command again",
                     e.getCause());
         }
@@ -96,7 +165,7 @@ final class SnapshotDownload {
         long total = received + blob.length + response.number(2);
         long now = System.nanoTime();
         if (received == 0) {
-            requireSpace(total);
+            target.begin().accept(total, Bytes.wrap(blob).startsWith(Bytes.wrap(FROM_ENCRYPTED)));
             reportedNanos = now;
         } else if (now - reportedNanos >= PROGRESS_NANOS) {
             progress.accept(
@@ -109,11 +178,12 @@ final class SnapshotDownload {
                             + "%)");
             reportedNanos = now;
         }
-        try {
-            file.write(blob);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        byte[] pending =
+                ByteBuffer.allocate(heldBack.length + blob.length).put(heldBack).put(blob).array();
+        int passed = Math.max(0, pending.length - DIGEST_BYTES);
+        sha256.update(pending, 0, passed);
+        target.write().accept(Arrays.copyOf(pending, passed));
+        heldBack = Arrays.copyOfRange(pending, passed, pending.length);
         received += blob.length;
     }
 
@@ -121,8 +191,8 @@ final class SnapshotDownload {
      * Fails before the first write if the snapshot cannot fit, because a member may use the same
      * disk.
      */
-    private void requireSpace(long bytes) {
-        File directory = target.getParent().toFile();
+    private static void requireSpace(Path path, long bytes) {
+        File directory = path.getParent().toFile();
         long free = directory.getUsableSpace();
         if (directory.getTotalSpace() > 0 && bytes > free) {
             throw new UncheckedIOException(
@@ -132,29 +202,6 @@ final class SnapshotDownload {
                                     + ", but only "
                                     + Sizes.text(free)
                                     + " is free"));
-        }
-    }
-
-    /**
-     * Reads the file back, compares its content with its trailing digest, and returns the digest.
-     */
-    private String verify(Path written) throws IOException {
-        if (received < UNIT_BYTES || received % UNIT_BYTES != DIGEST_BYTES) {
-            throw corrupt("it has " + received + " bytes and does not end with a checksum");
-        }
-        MessageDigest sha256 = sha256();
-        try (InputStream in = Files.newInputStream(written)) {
-            byte[] buffer = new byte[1 << 16];
-            for (long left = received - DIGEST_BYTES; left > 0; left -= buffer.length) {
-                Cancellation.check();
-                sha256.update(
-                        buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
-            }
-            byte[] digest = sha256.digest();
-            if (!Arrays.equals(digest, in.readNBytes(DIGEST_BYTES))) {
-                throw corrupt("its checksum does not match its content");
-            }
-            return HexFormat.of().formatHex(digest);
         }
     }
 
@@ -168,11 +215,11 @@ final class SnapshotDownload {
 
     private CtlException corrupt(String problem) {
         return CtlException.failed(
-                "the received snapshot is corrupt: " + problem + "; " + target + " was not changed",
+                "the received snapshot is corrupt: " + problem + "; " + target.afterFailure(),
                 "run the command again, or choose another member with -u");
     }
 
-    private CtlException writeFailed(IOException cause) {
+    private static CtlException writeFailed(Path target, AtomicFile file, IOException cause) {
         return CtlException.failed(
                 "cannot write "
                         + target

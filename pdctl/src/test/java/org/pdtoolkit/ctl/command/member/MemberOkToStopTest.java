@@ -102,6 +102,7 @@ class MemberOkToStopTest {
                         List.of(),
                         state,
                         "",
+                        false,
                         Optional.empty(),
                         Map.of());
         MemberStates.Member third =

@@ -196,6 +196,7 @@ record Outage(List<Host> hosts) {
                         List.of(),
                         "",
                         host.state == State.DAMAGED ? DAMAGE : "",
+                        false,
                         Optional.empty(),
                         Map.of());
         boolean serves = serves(host);

@@ -122,7 +122,9 @@ class RescueStepsTest {
                 continue;
             }
             String file = "rescued-%s-%d.snapshot".formatted(host.name(), host.lastIndex());
-            int saved = actions.indexOf(new Action.Save(host.url(2379), file));
+            int saved =
+                    actions.indexOf(
+                            new Action.Save("snapshot save --allow-stale", host.url(2379), file));
             int verified = actions.indexOf(new Action.CheckBackup(file));
             assertTrue(saved >= 0 && verified > saved, context);
             for (int i = 0; i < actions.size(); i++) {
