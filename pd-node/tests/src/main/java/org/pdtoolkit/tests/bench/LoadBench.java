@@ -7,6 +7,8 @@ import io.grpc.Channel;
 import io.grpc.StatusException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.tests.bench.report.Statistics;
 import org.pdtoolkit.tests.process.ProcessCluster;
+import org.pdtoolkit.tests.support.TestHttp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,13 +39,16 @@ import picocli.CommandLine.Option;
             "  batch-scan        BatchScanRegions of 8 ranges with 16 regions each",
             "  query-region      QueryRegion of 16 random keys, on one stream per connection",
             "  heartbeats        a heartbeat of every region, a third with changes",
-            "  tso-beside-scans  the latency of timestamps, alone and while their connection scans"
+            "  tso-beside-scans  the latency of timestamps, alone and while their connection scans",
+            "  put               etcd's Put of 256 bytes",
+            "  restart           the seconds from a start until the last region is served"
         })
 final class LoadBench extends Comparison {
     private static final String TSO_BESIDE_SCANS = "tso-beside-scans";
     private static final String HEARTBEATS = "heartbeats";
     private static final String LOADS =
-            "tso|get-region|scan-regions|batch-scan|query-region|heartbeats|tso-beside-scans";
+            "tso|get-region|scan-regions|batch-scan|query-region|heartbeats"
+                    + "|tso-beside-scans|put|restart";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @Option(names = "--loads", split = ",", description = "The workloads.")
@@ -65,6 +71,11 @@ final class LoadBench extends Comparison {
 
     @Option(names = "--warm-up", description = "Seconds of each workload before its first run.")
     private int warmUp = 10;
+
+    @Option(
+            names = "--encryption",
+            description = "Compares an encrypted pd-node ('ours') with a plain one ('theirs').")
+    private boolean encryption;
 
     private final List<Server> servers = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -92,8 +103,9 @@ final class LoadBench extends Comparison {
                         cell.matches("[1-9]\\d{0,2}x[1-9]\\d{0,2}"),
                         "--cells takes 1x1 to 999x999, got '" + cell + "'"));
         require(regions >= 1_000, "--regions takes at least 1000");
-        for (String system : systems()) {
-            ProcessCluster cluster = start(system, 1, "");
+        for (String system : encryption ? List.of(OURS, THEIRS) : systems()) {
+            ProcessCluster cluster =
+                    encryption ? start(OURS, 1, encryptionOf(system)) : start(system, 1, "");
             say("sending %d regions to %s", regions, system);
             servers.add(
                     new Server(
@@ -104,11 +116,53 @@ final class LoadBench extends Comparison {
         for (String load : loads) {
             if (load.equals(TSO_BESIDE_SCANS)) {
                 compareLatency();
+            } else if (load.equals("restart")) {
+                compareRestarts();
             } else {
                 compare(load);
             }
         }
         servers.forEach(server -> server.cluster().close());
+    }
+
+    private String encryptionOf(String system) throws IOException {
+        Path key = Files.writeString(directory.resolve("master.key"), "5a".repeat(32));
+        return system.equals(OURS)
+                ? "data-encryption-method = \"aes256-ctr\"\nmaster-key-path = \"" + key + "\"\n"
+                : "";
+    }
+
+    /** Starts each server alone, and leaves all running. */
+    private void compareRestarts() throws InterruptedException {
+        servers.forEach(server -> server.cluster().stop("pd1"));
+        for (int round = 0; round < rounds; round++) {
+            for (Server server : servers) {
+                long start = System.nanoTime();
+                server.cluster().node("pd1").start();
+                while (!servesLastRegion(server)) {
+                    if (System.nanoTime() - start > 5 * PATIENCE.toNanos()) {
+                        throw new IllegalStateException(
+                                server.name() + " does not serve its regions");
+                    }
+                    Thread.sleep(20);
+                }
+                record("restart seconds", server.name(), (System.nanoTime() - start) / 1e9);
+                record("restart cpu seconds", server.name(), cpu(server.process()));
+                server.cluster().stop("pd1");
+            }
+        }
+        for (Server server : servers) {
+            server.cluster().node("pd1").start();
+            server.cluster().awaitLeader();
+        }
+    }
+
+    private boolean servesLastRegion(Server server) {
+        String url =
+                server.cluster().clientUrl("pd1")
+                        + "/pd/api/v1/region/id/"
+                        + RegionLoader.id(regions - 1);
+        return TestHttp.plain().outcome("GET", url, "").contains("start_key");
     }
 
     private void compare(String load) throws InterruptedException, ExecutionException {

@@ -5,6 +5,9 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
+import org.pdtoolkit.wire.etcdserverpb.PutRequest;
+import org.pdtoolkit.wire.etcdserverpb.PutResponse;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
 import org.pdtoolkit.wire.pdpb.GetRegionRequest;
@@ -26,6 +29,7 @@ final class Workloads {
 
     private static final int BATCH_RANGES = 8;
     private static final int QUERY_KEYS = 16;
+    private static final int VALUE_BYTES = 256;
 
     /** Enough different requests that the regions they touch do not fit into a CPU cache. */
     private static final int REQUESTS = 32_768;
@@ -79,6 +83,17 @@ final class Workloads {
                             PDGrpc.getQueryRegionMethod(),
                             () -> query(header, random, regions),
                             response -> foundAll(QueryRegionResponse.parseFrom(response)));
+            case "put" ->
+                    of(
+                            KVGrpc.getPutMethod(),
+                            () ->
+                                    PutRequest.newBuilder()
+                                            .setKey(
+                                                    ByteString.copyFromUtf8(
+                                                            "/bench/" + random.nextInt(REQUESTS)))
+                                            .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+                                            .build(),
+                            response -> PutResponse.parseFrom(response).hasHeader());
             default -> throw new IllegalArgumentException("unknown load '" + name + "'");
         };
     }

@@ -36,6 +36,7 @@ class BackupAndRestoreTest {
             assertFailedWriteLeavesTheOldFile(host);
             assertRetention(host);
             assertAnotherClusterFailsAndDeletesNothing(host);
+            assertFilterAndUpload(host, guide);
 
             long lastId = allocateIds(host, IDS);
             split(host);
@@ -65,6 +66,35 @@ class BackupAndRestoreTest {
             assertEquals("[]", guide.run("Restore", 4).strip().replace("null", "[]"));
             guide.assertAllRan();
         }
+    }
+
+    /** Runs the guide's example with the real age, and then lets each command fail. */
+    private static void assertFilterAndUpload(GuideHost host, Guide guide) {
+        host.install(
+                "scp",
+                "#!/usr/bin/env bash\nmkdir -p \"$GUIDE_HOST/vault\" && cp \"$3\""
+                        + " \"$GUIDE_HOST/vault\"\n");
+        assertTrue(guide.run("Encrypt and upload").contains("cluster id"));
+        host.run(
+                "cmp \"$GUIDE_HOST\"/vault/* /var/backups/pd-node/*.enc && rm"
+                        + " /var/backups/pd-node/*.enc");
+
+        String age = "age -R /etc/pd-node/backup-recipients.txt";
+        String backup = "pd-backup --keep 1 --filter '%s' --upload '%s' filtered";
+        host.run(backup.formatted(age, "true"));
+        String first = host.run("ls filtered").strip();
+        for (String filter : List.of(age + "; false", "echo text", "cat >/dev/null")) {
+            GuideHost.Result failed = host.attempt(backup.formatted(filter, "true"));
+            assertEquals(1, failed.exitCode(), failed.output());
+            assertEquals(
+                    List.of(".pd-backup.index", first),
+                    host.run("LC_ALL=C ls -A filtered").lines().toList());
+        }
+        assertEquals(1, host.attempt(backup.formatted(age, "false")).exitCode());
+        assertEquals(2, host.run("ls filtered").lines().count());
+        host.run(backup.formatted(age, "test -s $1"));
+        assertEquals(1, host.run("ls filtered").lines().count());
+        assertFalse(host.run("ls filtered").contains(first));
     }
 
     /** A file size limit fails the write as a full disk does. */

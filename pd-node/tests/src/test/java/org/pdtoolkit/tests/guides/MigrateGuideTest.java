@@ -186,6 +186,9 @@ class MigrateGuideTest {
 
     private GuideHost host;
 
+    /** Further lines of each pd-server's configuration file. */
+    private String moreConfig = "";
+
     /** The files of the clients; empty for a plaintext cluster. */
     private Optional<TlsFiles> tls = Optional.empty();
 
@@ -304,6 +307,39 @@ class MigrateGuideTest {
         try (MigrationLoad load = startLoad(urls)) {
             moveAndGoBack(guide, load, stores, this::assertOnlyAllowedNamesConnect);
         }
+    }
+
+    @Test
+    void movesAnEncryptedClusterAndBack() {
+        host.run("openssl rand -hex 32 >master.key");
+        moreConfig =
+                """
+                [security.encryption]
+                data-encryption-method = "aes128-ctr"
+                master-key = { type = "file", path = "%s" }
+                """
+                        .formatted(host.path("master.key"));
+        List<String> urls = startPd("pd-server@pd%d", 0);
+        NodeProcess stores = startStores(urls);
+        host.run("etcdctl --endpoints $PD_ADDR put /changefeed marked-secret");
+        Guide guide = host.guide("migrate.md");
+        guide.run("Plan for systemd");
+        String search =
+                "grep -rlE \"marked-secret|$(<master.key)\" /var/lib/pd-node"
+                        + " migrate.sh* || test $? = 1";
+        try (MigrationLoad load = startLoad(urls)) {
+            moveAndGoBack(
+                    guide,
+                    load,
+                    stores,
+                    () -> {
+                        host.run("grep needs-encryption /var/lib/pd-node/pd3/FORMAT");
+                        assertEquals("", host.run(search));
+                    });
+        }
+        assertEquals("", host.run(search));
+        String keys = "etcdctl --endpoints $PD_ADDR get --keys-only ";
+        host.run(keys + "encryption_keys | grep . && " + keys + "/changefeed | grep .");
     }
 
     private void assertOnlyAllowedNamesConnect() {
@@ -480,7 +516,9 @@ class MigrateGuideTest {
                     "units/" + name.replaceFirst("@.*", "@") + ".service",
                     "ExecStart=run_pd " + (portStep == 0 ? "%i" : "pd" + n) + "\n");
             String security = tls.isPresent() ? SECURITY.formatted(host.path("tls"), n) : "";
-            host.write("deploy/pd" + n + "/conf/pd.toml", "[log]\nlevel = \"warn\"\n" + security);
+            host.write(
+                    "deploy/pd" + n + "/conf/pd.toml",
+                    "[log]\nlevel = \"warn\"\n" + security + moreConfig);
             host.write(
                     "deploy/pd" + n + "/member",
                     "client=%s peer=%s%d:2380 cluster=%s\n"

@@ -47,6 +47,8 @@ class SettingsGuideTest {
             Guide guide = host.guide("settings-in-git.md");
 
             assertTrue(guide.run("Keep settings in git").endsWith("Nothing to change.\n"));
+            assertTrue(guide.run("Undo a change").endsWith("Applied and verified 1 change.\n"));
+            assertTrue(guide.run("Settings from a backup").contains("The cluster matches"));
             guide.assertAllRan();
             host.write("guide.yaml", guide.blocks("The file", "yaml").get(0));
             run(host, scenario(host));

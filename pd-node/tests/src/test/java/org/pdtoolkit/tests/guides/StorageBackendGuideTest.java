@@ -88,6 +88,7 @@ class StorageBackendGuideTest {
             shell.run("unpacked/install --prefix prefix");
 
             develop(guide, shell);
+            assertPassesTheKitEncrypted(shell);
             assertHasSourcesAndJavadoc(shell.home().resolve(".m2/repository/org/pdtoolkit"));
 
             shell.run("echo junk >" + PLUGINS + "/broken.jar");
@@ -142,6 +143,28 @@ class StorageBackendGuideTest {
             assertTrue(output.matches("(?s).*" + line + ".*"), line + " is not in:\n" + output);
         }
         assertFalse(!installedBefore && Files.exists(Path.of(repository, "org/pdtoolkit")));
+    }
+
+    /** Runs the kit as {@code storage test} does, with the decorator around the example. */
+    private static void assertPassesTheKitEncrypted(Shell shell) {
+        String output =
+                shell.run(
+                        """
+                        ours=$(find prefix -name 'tink-*.jar' -o -name 'storage-encryption-*.jar')
+                        jars=$(printf '%%s:' %s/*.jar $ours)%s/spi/encryption/target/test-classes
+                        mkdir kit-scratch
+                        "$JAVA_HOME/bin/java" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \\
+                          -cp "prefix/lib/pd-toolkit/kit/lib/*:$jars" \\
+                          org.pdtoolkit.storage.tck.KitRunner \\
+                          'org.pdtoolkit.storage.encryption.EncryptedProvider$OfExample' \\
+                          kit-scratch short page-bytes=1024 wal-pages=8
+                        """
+                                .formatted(PLUGINS, GuideHost.ROOT));
+        assertTrue(
+                output.matches(
+                        "(?s).*sqlite passed the tests that could run: [5-9]\\d"
+                                + " passed, 0 failed.*"),
+                output);
     }
 
     private static void assertHasSourcesAndJavadoc(Path group) throws IOException {

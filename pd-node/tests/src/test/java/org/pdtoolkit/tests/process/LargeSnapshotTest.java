@@ -60,7 +60,7 @@ class LargeSnapshotTest {
         Path ours;
         try (Storage storage = StorageChoice.of("h2").open(data);
                 OrderedStore.View view = storage.ordered().view()) {
-            ours = save("ours.db", out -> SnapshotFormat.write(view, out));
+            ours = save("ours.db", out -> SnapshotFormat.write(view, false, out));
         }
         run(0, "convert", ours, "--to=etcd", "--output", file);
         String again = run(0, "status", file, "--format=json");

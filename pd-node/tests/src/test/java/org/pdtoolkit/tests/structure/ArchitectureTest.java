@@ -68,6 +68,7 @@ class ArchitectureTest {
     private static final String PLACEMENT = "org.pdtoolkit.placement..";
     private static final String MEMBER = "org.pdtoolkit.member..";
 
+    private static final String ENCRYPTION = "org.pdtoolkit.storage.encryption";
     private static final String CLUSTER = "org.pdtoolkit.cluster..";
 
     /** Each module of pd-node, by its root package, and the modules that it may use. */
@@ -264,7 +265,7 @@ class ArchitectureTest {
                         .that()
                         .resideInAPackage("org.pdtoolkit.storage..")
                         .and()
-                        .resideOutsideOfPackages(h2, "org.pdtoolkit.storage.tck..")
+                        .resideOutsideOfPackages(h2, "org.pdtoolkit.storage.tck..", ENCRYPTION)
                         .should()
                         .onlyDependOnClassesThat(
                                 resideInAnyPackage(
@@ -285,6 +286,16 @@ class ArchitectureTest {
                                         "org.pdtoolkit.bytes",
                                         "org.h2.mvstore..",
                                         "java..")));
+    }
+
+    @Test
+    void onlyTheDecoratorUsesTink() {
+        holds(
+                noClasses()
+                        .that()
+                        .resideOutsideOfPackage(ENCRYPTION)
+                        .should()
+                        .dependOnClassesThat(resideInAPackage("com.google.crypto..")));
     }
 
     @Test
