@@ -36,7 +36,7 @@ public record RecordedChange(
         PRIORITY("members\\.(?<owner>.+)\\.leader_priority"),
         SCHEDULER("scheduler\\.(?<owner>[^.]+)"),
         SCHEDULER_SETTING("scheduler\\.(?<owner>[^.]+)\\.(?<key>.+)"),
-        // Nothing tells where the group ends if an id contains the separator.
+        // The end of the group's id is ambiguous if an id contains the separator.
         RULE(
                 "(?!.*\\.rules\\.(?:.*\\.)?rules\\..*\\.)"
                         + "group\\.(?<owner>.+?)\\.rules\\.(?<rule>.+)\\.(?<key>\\w+)"),

@@ -25,7 +25,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * +----------+------------------+---------------------+--------+
  * </pre>
  *
- * <p>The checksum tells a damaged file from a wrong master key. The file is replaced atomically.
+ * <p>The checksum distinguishes damage from a wrong master key. The file is replaced atomically.
  *
  * @param source where the master key was read from, in UTF-8
  */
