@@ -393,7 +393,7 @@ public final class ConfigSchema {
                     .doc(
                             "Enable local TSO: each datacenter (zone) gets its own"
                                     + " timestamp allocator on one of its members. Must be the"
-                                    + " same on all members. See pd-node/docs/LOCAL-TSO.md.")
+                                    + " same on all members. See LOCAL-TSO.md in the manual.")
                     .register(LIST::add);
 
     public static final ConfigKey<String> ZONE =
@@ -422,7 +422,7 @@ public final class ConfigSchema {
             key("storage-options", ConfigType.assignments(), Group.STORAGE)
                     .secret()
                     .defaults("")
-                    .doc("Options for the storage backend. See pd-node/docs/STORAGE.md.")
+                    .doc("Options for the storage backend. See STORAGE.md in the manual.")
                     .register(LIST::add);
 
     public static final ConfigKey<Long> SNAPSHOT_COUNT =

@@ -49,7 +49,7 @@ public final class ScheduleRows {
                     Setting.MAX_MERGE_REGION_SIZE,
                     UINT64,
                     whole(0, 1_000_000_000_000L),
-                    "Largest region, in MiB, that is merged into a neighbour; 0 disables merging.");
+                    "Largest region, in MiB, that is merged into a neighbor; 0 disables merging.");
     public static final Row<Long> MAX_MERGE_REGION_KEYS =
             ROWS.add(
                     Setting.MAX_MERGE_REGION_KEYS,

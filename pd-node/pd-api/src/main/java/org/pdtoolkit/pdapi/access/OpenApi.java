@@ -19,7 +19,7 @@ public final class OpenApi {
             "The PD HTTP API as served by pd-node. Requests can be sent to any member: a"
                     + " follower forwards them to the leader. Integers are 64-bit, and IDs are"
                     + " unsigned. The etcd JSON gateway under /v3/ is described in"
-                    + " pd-node/docs/ETCD.md.";
+                    + " ETCD.md of the manual.";
 
     private OpenApi() {}
 

@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.guides;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -30,6 +31,7 @@ class InstalledManualTest {
         new Shell(home, List.of()).run("'" + GuideHost.ROOT + "/pd-node/dist/manual' 'my share'");
 
         assertLinksResolve(home.resolve("my share/doc/pd-toolkit"));
+        assertFalse(Files.exists(home.resolve("my share/doc/pd-toolkit/adr")));
     }
 
     @ParameterizedTest

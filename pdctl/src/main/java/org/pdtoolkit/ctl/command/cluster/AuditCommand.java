@@ -44,7 +44,7 @@ public final class AuditCommand {
                                 List.of("20", "100", "2000"))
                         .about(
                                 "pd-node records the last 2,000 HTTP writes, administrative gRPC"
-                                        + " calls and denied requests. pd-node/docs/HTTP-API.md"
+                                        + " calls and denied requests. The manual's HTTP-API.md"
                                         + " describes the fields and limits.")
                         .example(EXAMPLE);
         audit.subcommand(

@@ -33,7 +33,7 @@ final class AllocatorCommand {
         CommandNode command =
                 CommandNode.command(
                                 "allocators",
-                                "Shows the local TSO allocator of each datacentre.",
+                                "Shows the local TSO allocator of each datacenter.",
                                 AllocatorCommand::show)
                         .readsBundle()
                         .schema(Allocators.class)
@@ -43,10 +43,10 @@ final class AllocatorCommand {
                         .example("pdctl tso allocators", "pdctl tso allocators -o table");
         command.subcommand(
                         "transfer",
-                        "Moves a datacentre's allocator to a member.",
+                        "Moves a datacenter's allocator to a member.",
                         AllocatorCommand::transfer)
                 .printsSuccess()
-                .argument("DC", "the datacentre")
+                .argument("DC", "the datacenter")
                 .argument("NAME", "the target member", CompletionSource.MEMBERS)
                 .option("--wait", "DURATION", "how long to wait for the transfer, default 10s")
                 .example("pdctl tso allocators transfer dc-1 pd2");

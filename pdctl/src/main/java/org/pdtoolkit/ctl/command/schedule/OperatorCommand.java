@@ -121,7 +121,7 @@ public final class OperatorCommand {
                 .example("pdctl operator add remove-peer 2 4");
         group.subcommand(
                         "merge-region",
-                        "Merges a region into its neighbour.",
+                        "Merges a region into its neighbor.",
                         call -> post(call, "merge-region", "source_region_id", "target_region_id"))
                 .argument("SOURCE", "the region to merge, which ceases to exist")
                 .argument("TARGET", "the adjacent region to merge into")
