@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,8 +67,8 @@ final class DirectoryKeeper implements AutoCloseable {
     }
 
     /**
-     * Restores the missing files. Throws {@code StorageException.Corrupt} if the directory is lost,
-     * or another process has locked it.
+     * Restores missing or changed files. Throws {@code StorageException.Corrupt} if the directory
+     * is lost, or another process has locked it.
      *
      * @throws IOException if the check has no result
      */
@@ -91,11 +92,16 @@ final class DirectoryKeeper implements AutoCloseable {
             lockAgain();
         }
         for (Map.Entry<Path, byte[]> file : fixedFiles.entrySet()) {
-            if (WatchedFiles.attributes(file.getKey()).isEmpty()) {
+            if (!holds(file.getKey(), file.getValue())) {
                 DurableFiles.replace(file.getKey(), file.getValue());
-                LOG.warn("{} was deleted, and is written again", file.getKey());
+                LOG.warn("{} was deleted or changed, and is written again", file.getKey());
             }
         }
+    }
+
+    private static boolean holds(Path file, byte[] content) throws IOException {
+        return WatchedFiles.attributes(file).filter(now -> now.size() == content.length).isPresent()
+                && Arrays.equals(Files.readAllBytes(file), content);
     }
 
     private boolean isHeld(Optional<BasicFileAttributes> file) {
