@@ -6,6 +6,7 @@ import org.pdtoolkit.wire.DataErrors;
 
 /** Validates and formats barrier and service ids, which are arbitrary bytes. */
 public final class BarrierIds {
+    private static final Bytes TICDC = Bytes.utf8("ticdc-");
     static final int BYTES_MAX = 4_096;
 
     private BarrierIds() {}
@@ -23,5 +24,19 @@ public final class BarrierIds {
         if (id.size() > BYTES_MAX) {
             throw new ApiException(DataErrors.GC_BARRIER_ID_TOO_LONG, id.size(), BYTES_MAX);
         }
+    }
+
+    /**
+     * Returns whether a barrier may take over from one with another id. TiCDC's ids contain etcd's
+     * cluster id, which a restore changes, and a changefeed resumes under an id of its own. A
+     * changefeed that is being created has no earlier barrier.
+     */
+    static boolean changesItsId(Bytes id) {
+        return id.startsWith(TICDC) && !display(id).contains("-creating-");
+    }
+
+    /** Returns whether a barrier protects the same work as a stored one. */
+    static boolean continues(Bytes id, Bytes stored) {
+        return id.equals(stored) || (changesItsId(id) && stored.startsWith(TICDC));
     }
 }

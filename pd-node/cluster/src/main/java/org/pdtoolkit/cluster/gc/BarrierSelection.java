@@ -32,6 +32,12 @@ record BarrierSelection(boolean scoped, boolean global, boolean sessions, Option
         return new BarrierSelection(true, false, false, Optional.of(id));
     }
 
+    /** Selects at least the barriers that one with this id {@link BarrierIds#continues}. */
+    static BarrierSelection continuedBy(Bytes id) {
+        BarrierIds.checkLength(id);
+        return BarrierIds.changesItsId(id) ? SCOPED : scoped(id);
+    }
+
     static BarrierSelection global(Bytes id) {
         BarrierIds.checkLength(id);
         return new BarrierSelection(false, true, false, Optional.of(id));

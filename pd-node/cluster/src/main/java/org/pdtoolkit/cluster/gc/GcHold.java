@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.gc;
 
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.placement.Recovery;
@@ -86,13 +87,13 @@ public record GcHold(String cause, long sinceMillis, long endsAt, long firstNewK
     }
 
     /**
-     * Refuses a barrier that the lost safe point may have passed, unless it renews a stored one.
+     * Refuses a barrier that the lost safe point may have passed, unless it continues a stored one.
      *
-     * @param stored the barrier with the same id, or null
+     * @param stored the barriers that it may continue; see {@link BarrierIds#continues}
      */
-    void requireProtectable(long ts, Barrier stored) {
+    void requireProtectable(long ts, Stream<Barrier> stored) {
         long oldest = Timestamps.of(Math.max(0, sinceMillis - LIFE_TIME_MILLIS), 0);
-        if (GcRules.less(ts, oldest) && (stored == null || GcRules.less(ts, stored.ts()))) {
+        if (GcRules.less(ts, oldest) && stored.allMatch(old -> GcRules.less(ts, old.ts()))) {
             throw new ApiException(
                     DataErrors.GC_BARRIER_BEFORE_RECOVERY,
                     Long.toUnsignedString(ts),

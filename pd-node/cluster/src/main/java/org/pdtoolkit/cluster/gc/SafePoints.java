@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
@@ -405,14 +406,19 @@ public final class SafePoints {
             GcScope scope, long keyspaceId, Bytes id, long ts, long ttlSeconds) {
         return store.change(
                 scope,
-                BarrierSelection.scoped(id),
+                BarrierSelection.continuedBy(id),
                 (s, view) -> {
                     GcState strictest = s.withTxnSafePoint(oldestProtectable(view, keyspaceId));
                     GcChange<Barrier> set =
                             mapRuleException(
                                     () -> GcRules.setBarrier(strictest, id, ts, ttlSeconds, now()));
                     view.hold(scope(keyspaceId))
-                            .ifPresent(hold -> hold.requireProtectable(ts, s.barriers().get(id)));
+                            .ifPresent(hold ->
+                                    hold.requireProtectable(
+                                            ts,
+                                            s.barriers().values().stream()
+                                                    .filter(old ->
+                                                            BarrierIds.continues(id, old.id()))));
                     return new GcChange<>(s.withBarriers(set.next().barriers()), set.result());
                 });
     }
@@ -499,7 +505,8 @@ public final class SafePoints {
                                     GcRules.setGlobalBarrier(s, id, ts, ttlSeconds, now(), newest));
                     view.hold(GcScope.SHARED)
                             .ifPresent(hold ->
-                                    hold.requireProtectable(ts, s.globalBarriers().get(id)));
+                                    hold.requireProtectable(
+                                            ts, Stream.ofNullable(s.globalBarriers().get(id))));
                     return set;
                 });
     }

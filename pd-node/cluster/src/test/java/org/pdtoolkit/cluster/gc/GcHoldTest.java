@@ -151,6 +151,28 @@ class GcHoldTest {
         safePoints.setBarrier(keyspace, added, oldest - 1, 60).join();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, KEYSPACE})
+    void ticdcContinuesItsStoredBarrierUnderItsOtherIds(long keyspace) {
+        long paused = Timestamps.of(NOW - 1_800_000, 0);
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        services.update(keyspace, Bytes.utf8("br"), paused - 5, 60).join();
+        services.update(keyspace, Bytes.utf8("ticdc-default-1"), paused, 60).join();
+        recover(NOW);
+
+        for (CompletableFuture<?> call :
+                List.of(
+                        services.update(keyspace, Bytes.utf8("ticdc-default-2"), paused - 1, 60),
+                        services.update(
+                                keyspace, Bytes.utf8("ticdc-default-2-creating-new"), paused, 60),
+                        services.update(keyspace, Bytes.utf8("dumpling"), paused, 60))) {
+            assertEquals(DataErrors.GC_BARRIER_BEFORE_RECOVERY, error(call));
+        }
+        services.update(keyspace, Bytes.utf8("ticdc-default-2"), paused, 60).join();
+        services.update(keyspace, Bytes.utf8("ticdc-default-2-resuming-a"), paused + 1, 60).join();
+        assertEquals(4, safePoints.state(keyspace, true).join().state().barriers().size());
+    }
+
     @Test
     void aRestoredSafePointInTheFutureProvesNothing() {
         collect(SHARED, 2 * END);
