@@ -24,8 +24,13 @@ import org.pdtoolkit.schedule.store.StoreStats;
  *
  * @param halts the conditions other than settings that stop the checkers, as messages for users
  * @param balancing whether balance-region-scheduler exists and is not paused
+ * @param keepSurplusBelow see {@link Cluster#keepSurplusBelow()}
  */
-public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, boolean balancing) {
+public record ClusterStatus(
+        Map<Long, StoreStatus> stores,
+        List<String> halts,
+        boolean balancing,
+        long keepSurplusBelow) {
     /**
      * The status of one store.
      *
@@ -69,6 +74,11 @@ public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, b
         halts = List.copyOf(halts);
     }
 
+    /** Creates the status of a pd-server, which keeps no surplus peers after a restore. */
+    public ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, boolean balancing) {
+        this(stores, halts, balancing, 0);
+    }
+
     /**
      * Copies the status of the running cluster. Call it on the "regions" thread; the cost depends
      * only on the number of stores.
@@ -104,7 +114,8 @@ public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, b
                 stores,
                 halts,
                 state.schedulers().names().contains(balancer)
-                        && !state.schedulers().paused().containsKey(balancer));
+                        && !state.schedulers().paused().containsKey(balancer),
+                cluster.keepSurplusBelow());
     }
 
     /** Returns the entry of {@link #halts} for a paused checker. */

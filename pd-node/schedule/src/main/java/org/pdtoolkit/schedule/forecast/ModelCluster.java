@@ -65,6 +65,7 @@ final class ModelCluster {
                         .with(Setting.STORE_LIMIT_VERSION, "v1")
                         .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, 0.0));
         cluster.rules(after.rules());
+        cluster.keepSurplusBelow(status.keepSurplusBelow());
         tikvBytesPerMib = bytesPerMib(after, false);
         tiflashBytesPerMib = bytesPerMib(after, true);
         for (Store original : after.stores().all()) {

@@ -89,6 +89,11 @@ final class Obstacles {
         if (!model.hasQuorum(region)) {
             return List.of(new Finding(Cause.NO_QUORUM, null, unreachable));
         }
+        if (found.isEmpty()
+                && fit.orphans().stream()
+                        .anyMatch(p -> Replicas.keptAfterRecovery(cluster, region, p))) {
+            return List.of(new Finding(Cause.KEPT_AFTER_RECOVERY, null, List.of()));
+        }
         return found.isEmpty() ? List.of(new Finding(Cause.NO_OPERATOR, null, unreachable)) : found;
     }
 
@@ -215,6 +220,9 @@ final class Obstacles {
             case RESERVED_STORE ->
                     "the label specialUse reserves %s; remove the label, or add a store"
                             .formatted(stores);
+            case KEPT_AFTER_RECOVERY ->
+                    "surplus peers stay for up to a day after a restore or forced start;"
+                            + " 'pdctl gc-state hold' shows the hold's end";
             case NO_OPERATOR, HALTED -> noOperator(group.stores());
         };
     }

@@ -31,6 +31,7 @@ public record Outcome(
         LOW_SPACE,
         STORE_DOWN,
         RESERVED_STORE,
+        KEPT_AFTER_RECOVERY,
         NO_OPERATOR
     }
 

@@ -221,6 +221,17 @@ class ForecastTest {
     }
 
     @Test
+    void surplusPeersStayAfterARecoveryButADrainFinishes() {
+        cluster.keepSurplusBelow(1L << 50);
+
+        assertBlocked(
+                target -> set(target, Setting.MAX_REPLICAS, 2L),
+                Cause.KEPT_AFTER_RECOVERY,
+                "gc-state hold");
+        assertEquals(Verdict.FINISHES, forecast(drain(4)).plan().verdict());
+    }
+
+    @Test
     void aDisabledRepairIsNamed() {
         set(cluster, Setting.ENABLE_PLACEMENT_RULES, false);
         set(cluster, Setting.ENABLE_REPLACE_OFFLINE_REPLICA, false);
