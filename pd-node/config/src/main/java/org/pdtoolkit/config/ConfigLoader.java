@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.CommandLineReader.Flags;
+import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.StorageException;
-import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.units.Secrets;
 
@@ -97,20 +97,22 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns the encryption of the node with a configuration file, whatever its other options are.
+     * Returns the storage of the node with a configuration file, whatever its other options are.
      *
      * @throws StorageException.Incompatible if the file, these options or the key are unusable
      */
-    public static Encryption encryptionOf(Path file, Map<String, String> environment) {
+    public static StorageChoice storageOf(Path file, Map<String, String> environment) {
         Flags flags = CommandLineReader.read(new String[] {"--config=" + file});
         ConfigLoader loader = new ConfigLoader(new ConfigSources(flags, environment));
         EncryptionKeys.ROWS.forEach(loader::parse);
+        loader.parse(ConfigSchema.STORAGE);
+        loader.parse(ConfigSchema.STORAGE_OPTIONS);
         NodeConfig config = new NodeConfig(loader.values, Map.of(), Map.of());
         EncryptionKeys.check(config, loader.problems, new ArrayList<>());
         if (!loader.problems.isEmpty()) {
             throw new StorageException.Incompatible(printable(String.join("; ", loader.problems)));
         }
-        return EncryptionKeys.read(config);
+        return config.storageChoice();
     }
 
     /** Returns the output of {@code --version}, which succeeds even if options are invalid. */

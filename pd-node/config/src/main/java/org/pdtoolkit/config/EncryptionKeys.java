@@ -50,10 +50,13 @@ public final class EncryptionKeys {
                     .register(LIST::add);
 
     static final ConfigKey<String> PREVIOUS_TYPE =
-            key("previous-master-key-type", ConfigType.choice(FILE), Group.SECURITY)
+            key(
+                            "previous-master-key-type",
+                            ConfigType.choice(FILE, "kms", PLAINTEXT),
+                            Group.SECURITY)
                     .inFile("security.encryption.previous-master-key.type")
                     .defaults(FILE)
-                    .doc("Source of the previous master key.")
+                    .doc("Source of the previous master key. Only a file is read.")
                     .register(LIST::add);
 
     static final ConfigKey<Path> PREVIOUS_PATH =
@@ -102,7 +105,9 @@ public final class EncryptionKeys {
         return isOn(config)
                 ? new Encryption(
                         Optional.of(MasterKey.read(config.find(PATH).orElseThrow())),
-                        config.find(PREVIOUS_PATH))
+                        config.find(PREVIOUS_PATH)
+                                .filter(path ->
+                                        config.find(PREVIOUS_TYPE).orElse(FILE).equals(FILE)))
                 : Encryption.OFF;
     }
 }

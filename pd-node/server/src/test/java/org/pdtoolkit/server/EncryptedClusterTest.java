@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.encryption.Encryption;
 import org.pdtoolkit.storage.support.Directories;
+import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.tools.storage.Tool;
@@ -199,10 +201,13 @@ class EncryptedClusterTest {
         assertEquals(Map.of(), contents(target));
 
         assertEquals(0, Tool.snapshotOn(snapshot, "status", "-").code());
+        Path plain = Files.writeString(folder.resolve("plain.toml"), "lease = 5");
+        assertFails(2, "from an encrypted member", restore(snapshot, target, "--config=" + plain));
         Path config =
                 Files.writeString(
                         folder.resolve("pd.toml"),
                         """
+                        storage = "h2"
                         join = "http://127.0.0.1:1"
                         [security.encryption]
                         data-encryption-method = "aes256-ctr"
@@ -213,6 +218,7 @@ class EncryptedClusterTest {
         assertEquals(0, restored.code(), restored.err());
         assertEquals(Set.of(), leaks(target));
         Tool.runOk("verify", target, "--master-key", otherKey);
+        assertEquals("h2", StorageFormat.of(target).orElseThrow().backend());
         assertEquals(0, restore(snapshot, folder.resolve("plain"), "--plaintext").code());
         assertEquals(Set.of("state"), leaks(folder.resolve("plain")));
     }
@@ -242,8 +248,16 @@ class EncryptedClusterTest {
             }
             Path data = cluster.dataDir("pd3");
             Path dataKey = data.resolve(Encryption.KEY_FILE);
+            byte[] wrapped = Files.readAllBytes(dataKey);
             Files.delete(dataKey);
             Await.until("the data key is written again", () -> Files.exists(dataKey));
+            for (int length : new int[] {0, wrapped.length}) {
+                Path wrong = Files.write(folder.resolve("wrong"), new byte[length]);
+                Files.move(wrong, dataKey, StandardCopyOption.ATOMIC_MOVE);
+                Await.until(
+                        "the data key is corrected",
+                        () -> Arrays.equals(wrapped, Files.readAllBytes(dataKey)));
+            }
             long id = Repairs.member(cluster, "pd3").getID();
             cluster.stop("pd3");
 

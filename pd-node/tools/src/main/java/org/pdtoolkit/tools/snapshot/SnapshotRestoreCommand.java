@@ -105,8 +105,9 @@ final class SnapshotRestoreCommand extends ProgressCommand {
     @Option(
             names = "--storage",
             paramLabel = "BACKEND",
-            defaultValue = "file",
-            description = "Backend of the new data directory: file or h2. Default: file.")
+            description =
+                    "Backend of the new data directory: file or h2. Default: that of"
+                            + " --config, or file.")
     private String backend;
 
     @Mixin private BackendOptions options;
@@ -117,8 +118,8 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "The member's configuration file, from which only the"
-                            + " encryption is taken. Replaces --encrypt-with and --plaintext.")
+                    "The member's configuration file, from which only the backend, its options and"
+                            + " the encryption are taken. Other flags override them.")
     private Path configFile;
 
     @Option(
@@ -186,19 +187,21 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                             + " member of an earlier restore with the same token could take over."
                             + " Give every member the same new value, such as restored-DATE-TIME");
         }
-        Optional<Encryption> encryption = encryption();
+        if (key.readsStandardInput() && file.toString().equals(SnapshotFile.STANDARD_INPUT)) {
+            throw usageError("standard input cannot supply both the snapshot and the key");
+        }
+        Optional<Encryption> asked = key.read(this);
+        StorageChoice choice = choice(asked);
         DigestCheck check = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.REQUIRED;
         try (SnapshotFile snapshot = SnapshotFile.open(file, streams().in(), check)) {
-            if (snapshot.fromEncrypted() && encryption.isEmpty()) {
+            if (snapshot.fromEncrypted() && !choice.encryption().isOn() && asked.isEmpty()) {
                 throw usageError(
-                        "the snapshot is from an encrypted member; nothing was"
-                                + " written. Pass --encrypt-with FILE, the member's --config"
-                                + " FILE, or --plaintext");
+                        "the snapshot is from an encrypted member; nothing was written. Pass"
+                                + " --encrypt-with FILE, a --config FILE with encryption, or"
+                                + " --plaintext");
             }
-            StorageChoice choice =
-                    new StorageChoice(backend, options.values(), encryption.orElse(Encryption.OFF));
             restore(snapshot, choice, members, recovery, progress);
-            printResult(group, snapshot, recovery);
+            printResult(group, snapshot, recovery, choice);
             if (choice.encryption().isOn()) {
                 streams().out().println(TargetKey.settings(choice.encryption()));
             }
@@ -206,17 +209,18 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         return ExitCode.OK.number();
     }
 
-    private Optional<Encryption> encryption() throws IOException {
-        if (key.readsStandardInput() && file.toString().equals(SnapshotFile.STANDARD_INPUT)) {
-            throw usageError("standard input cannot supply both the snapshot and the key");
-        }
-        Optional<Encryption> given = key.read(this);
-        if (configFile != null && given.isPresent()) {
-            throw usageError("--config excludes --encrypt-with and --plaintext");
-        }
-        return configFile == null
-                ? given
-                : Optional.of(ConfigLoader.encryptionOf(configFile, System.getenv()));
+    private StorageChoice choice(Optional<Encryption> asked) {
+        StorageChoice configured =
+                configFile == null
+                        ? StorageChoice.of("file")
+                        : ConfigLoader.storageOf(configFile, System.getenv());
+        boolean same = backend == null || backend.equals(configured.backend());
+        Map<String, String> values = new TreeMap<>(same ? configured.options() : Map.of());
+        values.putAll(options.values());
+        return new StorageChoice(
+                same ? configured.backend() : backend,
+                values,
+                asked.orElse(configured.encryption()));
     }
 
     private void restore(
@@ -276,7 +280,10 @@ final class SnapshotRestoreCommand extends ProgressCommand {
     }
 
     private void printResult(
-            BootstrapState group, SnapshotFile snapshot, PendingRecovery recovery) {
+            BootstrapState group,
+            SnapshotFile snapshot,
+            PendingRecovery recovery,
+            StorageChoice choice) {
         boolean recovering = recovery.due();
         streams()
                 .out()
@@ -322,7 +329,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                         "next: restore every other member from the same file, check that"
                                 + " all print this cluster id, and start them; this one needs"
                                 + " --storage "
-                                + backend);
+                                + choice.backend());
     }
 
     /** Returns the margins, or empty if the flags declare that no write was lost. */
