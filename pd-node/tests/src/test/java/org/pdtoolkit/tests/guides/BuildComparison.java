@@ -36,6 +36,7 @@ final class BuildComparison {
     private static final Path RESOURCES = Path.of("src/test/resources/upgrade");
     private static final String GET = "GET ";
     private static final String OPENAPI = "/pd/api/v1/openapi.json";
+    private static final String SWAGGER = "/swagger/doc.json";
     private static final String METRICS = "/metrics";
     private static final int ATTEMPTS = 10;
 
@@ -72,7 +73,7 @@ final class BuildComparison {
                 probes.add(command + format);
             }
         }
-        routes().stream()
+        routes(OPENAPI).stream()
                 .filter(route -> route.startsWith(GET) && !NOT_CALLED.matcher(route).find())
                 .forEach(probes::add);
         assertTrue(probes.contains(GET + "/pd/api/v1/stores"), probes::toString);
@@ -160,8 +161,8 @@ final class BuildComparison {
             return features;
         }
         String path = probe.substring(GET.length());
-        if (path.equals(OPENAPI)) {
-            return routes();
+        if (path.equals(OPENAPI) || path.equals(SWAGGER)) {
+            return routes(path);
         }
         HttpResponse<String> response = get(path);
         Set<String> features =
@@ -175,8 +176,8 @@ final class BuildComparison {
     }
 
     /** Returns the method and path of each route in the server's OpenAPI description. */
-    private Set<String> routes() {
-        Map<?, ?> description = (Map<?, ?>) JsonTree.parse(Bytes.utf8(get(OPENAPI).body()));
+    private Set<String> routes(String document) {
+        Map<?, ?> description = (Map<?, ?>) JsonTree.parse(Bytes.utf8(get(document).body()));
         Set<String> routes = new TreeSet<>();
         ((Map<?, ?>) description.get("paths"))
                 .forEach((path, methods) -> {
