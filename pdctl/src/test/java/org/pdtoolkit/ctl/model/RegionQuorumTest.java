@@ -115,7 +115,10 @@ class RegionQuorumTest {
     @ParameterizedTest
     @CsvSource({
         "Up,           200, 2,  UNKNOWN",
-        "Up,           5,   2,  LIVE",
+        "Up,           9,   2,  UNKNOWN",
+        "Offline,      9,   2,  UNKNOWN",
+        "Up,           5,   60, LIVE",
+        "Up,           5,     , LIVE",
         "Offline,      200, 2,  UNKNOWN",
         "Offline,      200, 60, SILENT",
         "Disconnected, 200, 60, SILENT",

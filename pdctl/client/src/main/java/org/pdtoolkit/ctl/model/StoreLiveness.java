@@ -81,6 +81,13 @@ public record StoreLiveness(
         for (StoreStatus store : stores.values()) {
             long silence = now - store.lastHeartbeatMillis();
             State state = state(store, silence);
+            if (state == State.LIVE && !store.hasStatistics()) {
+                // A heartbeat to the previous leader does not show whether the store is stalled.
+                leaderAge = leaderAge == null ? leaderAge(client, now) : leaderAge;
+                if (!leaderAge.isNegative() && silence > leaderAge.toMillis()) {
+                    state = State.UNKNOWN;
+                }
+            }
             if (state == State.UNKNOWN && !store.state().equals("Up")) {
                 leaderAge = leaderAge == null ? leaderAge(client, now) : leaderAge;
                 // An original PD does not report the leader's age. There, a heartbeat from any
