@@ -38,6 +38,7 @@ import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
+import org.pdtoolkit.wire.etcdserverpb.RangeResponse;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchCreateRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchGrpc;
@@ -135,16 +136,12 @@ class DamagedLeaderTest {
                             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key(0)))
                             .build());
             assertTrue(watch.read().getCreated());
-            // Fills the cache with values that are about to be damaged.
-            assertEquals(DAMAGED_KEYS, KVGrpc.newBlockingStub(channel).range(damaged).getCount());
-            for (int i = 0; i < DAMAGED_KEYS; i++) {
-                flipAll(state, "<value " + i + ">");
-            }
-            // H2's cache still serves an evicted page through a weak reference, until a collection.
-            System.gc();
-            assertThrows(
-                    StatusRuntimeException.class,
-                    () -> KVGrpc.newBlockingStub(channel).range(damaged));
+            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+            // Waits until this member has applied every put. Until then, it may hold a batch of
+            // blocks in memory, and write them over the damage.
+            RangeResponse intact = kv.range(damaged.toBuilder().setSerializable(false).build());
+            assertEquals(DAMAGED_KEYS, intact.getCount());
+            Await.until("a read of the damage", () -> failsAfterDamage(kv, state, damaged, intact));
             assertEquals(
                     Status.Code.UNAVAILABLE,
                     assertThrows(
@@ -163,6 +160,25 @@ class DamagedLeaderTest {
         assertTrue(gateway.contains("use another member"), gateway);
         String snapshot = TestHttp.plain().outcome("POST", url + "/v3/maintenance/snapshot", "{}");
         assertFalse(snapshot.contains("use another member"), "the snapshot is refused");
+    }
+
+    /** Damages the values on disk, and reads them. A read from memory must return them intact. */
+    private static boolean failsAfterDamage(
+            KVGrpc.KVBlockingStub kv, Path state, RangeRequest damaged, RangeResponse intact)
+            throws IOException {
+        int flipped = 0;
+        for (int i = 0; i < DAMAGED_KEYS; i++) {
+            flipped += flipAll(state, "<value " + i + ">");
+        }
+        // H2's cache still serves an evicted page through a weak reference, until a collection.
+        System.gc();
+        try {
+            assertEquals(intact.getKvsList(), kv.range(damaged).getKvsList());
+        } catch (StatusRuntimeException expected) {
+            return true;
+        }
+        System.out.println("read from memory, after " + flipped + " copies on disk were damaged");
+        return false;
     }
 
     private static void awaitGrpc(String url, boolean accepted) {
@@ -193,13 +209,16 @@ class DamagedLeaderTest {
                 .getLeader();
     }
 
-    private static void flipAll(Path file, String mark) throws IOException {
+    /** Damages each copy of a value in the file, and returns their number. */
+    private static int flipAll(Path file, String mark) throws IOException {
         String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-        assertTrue(content.contains(mark), "the value is not in the block file yet");
+        int copies = 0;
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             for (int at = content.indexOf(mark); at >= 0; at = content.indexOf(mark, at + 1)) {
                 channel.write(ByteBuffer.wrap(new byte[] {'='}), at);
+                copies++;
             }
         }
+        return copies;
     }
 }
