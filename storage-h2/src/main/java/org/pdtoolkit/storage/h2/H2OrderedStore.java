@@ -51,6 +51,7 @@ final class H2OrderedStore implements OrderedStore {
     private final Map<Space, MVMap<Bytes, Bytes>> maps = new EnumMap<>(Space.class);
     private long generation;
     private boolean trimDue;
+    private boolean written;
     private volatile Image image;
     private volatile long durableIndex;
 
@@ -169,6 +170,7 @@ final class H2OrderedStore implements OrderedStore {
     public void commit(Batch batch, AppliedState applied) {
         fuse.check();
         Contract.requireForward(image.applied(), applied);
+        written = true;
         if (trimDue) {
             trim();
         }
@@ -210,6 +212,7 @@ final class H2OrderedStore implements OrderedStore {
     @Override
     public void replace(Iterator<Batch.Write> writes, AppliedState applied) {
         fuse.check();
+        written = true;
         long next = generation + 1;
         boolean done = false;
         try {
@@ -264,9 +267,14 @@ final class H2OrderedStore implements OrderedStore {
         return new Usage(store.liveBytes(), store.bytesOnDisk());
     }
 
-    /** Makes all committed data durable. */
+    /**
+     * Makes all committed data durable. An unused store needs no space for that, so a caller whose
+     * opening has failed on a full disk can close it.
+     */
     void flush() {
-        save();
+        if (written || trimDue) {
+            save();
+        }
     }
 
     /** Checkpoints and closes the files. */
