@@ -27,7 +27,7 @@ class ChangeBackendGuideTest {
             String status = guide.run(SECTION, 1);
             guide.assertAllRan();
 
-            assertTrue(status.matches("(?s).*pd3[^\n]* h2\\b.*"), status);
+            assertTrue(status.matches("(?s).*STORAGE +file +file +h2\\b.*"), status);
             assertEquals("key\nbefore\n", host.run(ETCDCTL + "get key --consistency s"));
             assertEquals("pd1\npd2\npd3\n", host.run("ls /var/lib/pd-node"));
         }
