@@ -39,7 +39,7 @@ class IncidentGuideTest {
     private static final String BUNDLE = "pdctl --bundle incident.zip ";
     private static final String MEMBERS = "printf 'pd-node@pd%s\\n' 1 2 3 | xargs -P 3 -n 1 ";
     private static final String DOWN = "store 4 is Down";
-    private static final String CHANGED = "changed schedule.leader-schedule-limit: 4 -> 7";
+    private static final String CHANGED = "changed schedule.leader-schedule-limit from 4 to 7";
     private static final String ELECTED = " is now the PD leader";
 
     private GuideHost host;

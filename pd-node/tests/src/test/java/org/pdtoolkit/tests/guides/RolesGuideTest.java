@@ -59,7 +59,7 @@ class RolesGuideTest {
             assertTrue(repaired.contains("repaired"), repaired);
             host.await("pdctl recover");
             String audit = host.run("pdctl audit -o table");
-            assertTrue(audit.matches("(?s).*pd3 +gRPC MemberRemove +ok.*"), audit);
+            assertTrue(audit.matches("(?s).*pd3 +ok +gRPC MemberRemove.*"), audit);
             assertFalse(audit.contains("denied"), audit);
 
             host.run(host.local(RESTORE));
@@ -102,9 +102,9 @@ class RolesGuideTest {
             guide.assertAllRan();
 
             String audit = host.run("pdctl audit -o table");
-            assertTrue(audit.matches("(?s).*bob +POST store/1/weight +ok.*"), audit);
-            assertTrue(audit.matches("(?s).*admin +gRPC UserAdd +ok.*"), audit);
-            assertTrue(audit.matches("(?s).*grafana +POST store/1/weight +denied.*"), audit);
+            assertTrue(audit.matches("(?s).*bob +ok +changed store 1 leader-weight.*"), audit);
+            assertTrue(audit.matches("(?s).*admin +ok +gRPC UserAdd.*"), audit);
+            assertTrue(audit.matches("(?s).*grafana +denied +POST store/1/weight.*"), audit);
             assertFalse(audit.matches("(?s).*(tikv1|pd[123]) .*denied.*"), audit);
         }
     }
