@@ -61,6 +61,26 @@ final class ScratchSystem implements AutoCloseable {
             }
             """;
 
+    /**
+     * Makes the JDK of the tests the system's Java, as Temurin's package would. Debian 12 has no
+     * package of a Java that is new enough.
+     */
+    private static final String JAVA_PACKAGE =
+            """
+            mkdir -p /tmp/jdk/DEBIAN
+            cat >/tmp/jdk/DEBIAN/control <<'END'
+            Package: temurin-25-jdk
+            Version: 25
+            Architecture: all
+            Maintainer: tests
+            Description: stands for the JDK of the tests
+            END
+            dpkg-deb --build /tmp/jdk /tmp/jdk.deb
+            dpkg -s temurin-25-jdk >/dev/null 2>&1 || dpkg --install /tmp/jdk.deb
+            update-alternatives --install /usr/bin/java java '%1$s/bin/java' 1
+            update-alternatives --set java '%1$s/bin/java'
+            """;
+
     private final Process holder;
     private final Shell shell;
 
@@ -110,6 +130,7 @@ final class ScratchSystem implements AutoCloseable {
             run("cat >/stand-ins/systemctl <<'END'\n" + text + "END");
         }
         run("touch /stand-ins/folders; chmod -R a+rwX /stand-ins");
+        run(JAVA_PACKAGE.formatted(System.getProperty("java.home")));
     }
 
     /** Runs a Bash script as root, in the directory with the packages, and returns its output. */
