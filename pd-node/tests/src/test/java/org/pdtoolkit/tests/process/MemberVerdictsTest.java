@@ -63,7 +63,7 @@ class MemberVerdictsTest {
                 Await.until("the stores", stores::hasJoined);
                 Files.createFile(directory.resolve("hibernate"));
 
-                VerdictTrial.reelect(cluster);
+                Reelection.force(cluster);
 
                 Await.until(
                         "a yes",

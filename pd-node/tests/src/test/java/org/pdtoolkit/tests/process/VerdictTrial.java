@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -237,33 +235,9 @@ final class VerdictTrial implements AutoCloseable {
 
     private void reelectWhileHibernated() throws IOException {
         Path hibernate = Files.createFile(directory.resolve("hibernate"));
-        reelect(cluster);
+        Reelection.force(cluster);
         awaitWell(true);
         Files.delete(hibernate);
-    }
-
-    /** Deletes the leader's key, so that the same member wins a new term at once. */
-    static void reelect(ProcessCluster cluster) {
-        String leader = cluster.awaitLeader();
-        String url = cluster.clientUrl(leader);
-        String id =
-                TestHttp.plain()
-                        .get(url + "/pd/api/v1/cluster")
-                        .body()
-                        .replaceAll("(?s).*\"id\": ?(\\d+).*", "$1");
-        String key =
-                "{\"key\":\"%s\"}"
-                        .formatted(
-                                Base64.getEncoder()
-                                        .encodeToString(
-                                                ("/pd/" + id + "/leader")
-                                                        .getBytes(StandardCharsets.UTF_8)));
-        String outcome = TestHttp.plain().outcome("POST", url + "/v3/kv/deleterange", key);
-        assertTrue(outcome.startsWith("200"), outcome);
-        Await.until(
-                "the new term",
-                () -> TestHttp.plain().outcome("POST", url + "/v3/kv/range", key).contains("kvs"));
-        assertEquals(leader, cluster.awaitLeader());
     }
 
     private void setVoters(int count) {

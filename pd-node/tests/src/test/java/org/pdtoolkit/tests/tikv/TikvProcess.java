@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /** One tikv-server on loopback, with the playground's configuration and small regions. */
 final class TikvProcess implements AutoCloseable {
@@ -60,17 +61,37 @@ final class TikvProcess implements AutoCloseable {
         return "http://127.0.0.1:" + (port + 1) + "/status";
     }
 
+    /**
+     * Returns the value of a series of the store's metrics, or 0 if it has none yet.
+     *
+     * @param scheme {@code http} or {@code https}
+     * @param series the name with its labels
+     */
+    double metric(TestHttp http, String scheme, String series) {
+        check();
+        return http.get(scheme + "://127.0.0.1:" + (port + 1) + "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(series + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .sum();
+    }
+
     void start() {
         start("");
     }
 
     /** Starts the store with further sections of its configuration. */
     void start(String settings) {
+        startWithDefaultRegions(SMALL_REGIONS + settings);
+    }
+
+    /** Like {@link #start(String)}, but with TiKV's own region sizes and intervals. */
+    void startWithDefaultRegions(String settings) {
         try {
             Files.createDirectories(directory);
             Files.writeString(
-                    directory.resolve("tikv.toml"),
-                    Files.readString(PLAYGROUND_CONFIG) + SMALL_REGIONS + settings);
+                    directory.resolve("tikv.toml"), Files.readString(PLAYGROUND_CONFIG) + settings);
             process = builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
