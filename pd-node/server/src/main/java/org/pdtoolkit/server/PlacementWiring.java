@@ -106,7 +106,7 @@ final class PlacementWiring implements Wiring {
         if (node.runtime().storedPdClusterId() != 0) {
             change.expectLeader();
         }
-        memberClient = new MemberClient(node.members());
+        memberClient = new MemberClient(node.members(), node.runtime().consensus().memberId());
         TsoCalls.Tuning tuning =
                 new TsoCalls.Tuning(
                         node.config().tsoFastPath(), node.config().throttleHeartbeats());

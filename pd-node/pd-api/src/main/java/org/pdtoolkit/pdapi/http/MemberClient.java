@@ -17,24 +17,47 @@ import org.pdtoolkit.net.member.MemberDialer;
 /** Sends HTTP requests to other members. Thread-safe and non-blocking. */
 public final class MemberClient implements AutoCloseable {
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final MemberConnections pings;
     private final MemberConnections requests;
     private final MemberDialer members;
+    private final long ownId;
+    private CompletableFuture<Boolean> warmUp;
 
-    public MemberClient(MemberDialer members) {
+    public MemberClient(MemberDialer members, long ownId) {
         this.members = members;
+        this.ownId = ownId;
         pings = members.connections("health checks");
         requests = members.connections("HTTP forwarding");
     }
 
+    /**
+     * Completes once this member has pinged itself for the first time. Never fails.
+     *
+     * <p>The first ping of a process initializes the gRPC and HTTP clients. On a busy machine that
+     * can take longer than a ping may, and says nothing about the health of the pinged member.
+     */
+    public synchronized CompletableFuture<?> warmUp(List<Member> all) {
+        for (Member member : all) {
+            if (warmUp == null && member.id() == ownId && !member.clientUrls().isEmpty()) {
+                warmUp = ping(member, WARM_UP_TIMEOUT);
+            }
+        }
+        return warmUp == null ? CompletableFuture.completedFuture(null) : warmUp;
+    }
+
     /** Returns whether a member responds to a ping, and reports no damage. Never fails. */
     public CompletableFuture<Boolean> ping(Member member) {
+        return ping(member, PING_TIMEOUT);
+    }
+
+    private CompletableFuture<Boolean> ping(Member member, Duration timeout) {
         ClassicHttpRequest request = HttpSender.request("GET", MemberApi.PING.path());
         request.addHeader(PdApi.ALLOW_FOLLOWER, "true");
-        return pings.send(destination(member), request, PING_TIMEOUT, HttpResult::read)
-                .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return pings.send(destination(member), request, timeout, HttpResult::read)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> failure == null && isHealthy(member, response));
     }
 

@@ -92,7 +92,7 @@ public final class ScriptedCluster implements AutoCloseable {
         NodeInfo info = new NodeInfo(name, "9.0.0", "c0ffee", "2026-01-02", START_SECONDS);
         HealthChecks checks = new HealthChecks(node.consensus, node.kv, () -> alarms);
         node.router = new EtcdEndpoints(checks, metrics);
-        MemberClient client = new MemberClient(MemberDialer.ofClient(Optional.empty()));
+        MemberClient client = new MemberClient(MemberDialer.ofClient(Optional.empty()), 0);
         return new HttpApi(
                 AccessRules.DEFAULT,
                 List.of(

@@ -245,6 +245,10 @@ public final class MemberEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> health(HttpCall call, List<String> variables) {
+        return client.warmUp(leadership.members()).thenCompose(warm -> pingAll());
+    }
+
+    private CompletionStage<HttpReply> pingAll() {
         List<CompletableFuture<MemberHealth>> pings =
                 leadership.members().stream().map(this::ping).toList();
         return CompletableFuture.allOf(pings.toArray(CompletableFuture<?>[]::new))
