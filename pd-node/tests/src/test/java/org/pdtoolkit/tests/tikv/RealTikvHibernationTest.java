@@ -42,13 +42,8 @@ class RealTikvHibernationTest {
             abnormal-leader-missing-duration = "1h"
             """;
 
-    /** "b000000", "c000000" and "d000000" in TiKV's memcomparable encoding. */
-    private static final String SPLIT =
-            """
-            {"split_keys": ["6230303030303000FE", "6330303030303000FE", "6430303030303000FE"]}
-            """;
-
-    private static final int REGIONS = 4;
+    /** PD splits the first region at both ends of the default keyspace. */
+    private static final int REGIONS = 3;
 
     private final List<TikvProcess> stores = new ArrayList<>();
     private final TestHttp http = TestHttp.plain();
@@ -95,15 +90,14 @@ class RealTikvHibernationTest {
             stores.add(store);
             store.startWithDefaultRegions(RARE_CHECKS);
         }
-        Await.until(
-                "three replicas",
-                () -> {
-                    stores.forEach(TikvProcess::check);
-                    return pd.get("/cluster/status").path("is_initialized").asBoolean();
-                });
+        Await.until("the status ports", () -> stores.stream().allMatch(this::responds));
         // An operator would wake its region.
-        pd.call("POST", "/config", "{\"leader-schedule-limit\": 0, \"merge-schedule-limit\": 0}");
-        pd.call("POST", "/regions/split", SPLIT);
+        pd.call("POST", "/config", "{\"leader-schedule-limit\": 0}");
+    }
+
+    private boolean responds(TikvProcess store) {
+        store.check();
+        return pd.send("GET", store.statusUrl(), "").isPresent();
     }
 
     private int hibernated() {
