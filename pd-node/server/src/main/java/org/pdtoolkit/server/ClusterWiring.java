@@ -309,7 +309,8 @@ final class ClusterWiring implements Wiring {
                         placement,
                         info,
                         this::maxReplicas,
-                        () -> node.runtime().consensus().storageDamage().isPresent()),
+                        () -> node.runtime().consensus().storageDamage().isPresent(),
+                        timestamps()::initialized),
                 new FailureEndpoints(placement, new InvalidRecords(cluster), Logging::health));
     }
 

@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.ClusterSpec;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -46,6 +48,8 @@ class ClusterWiringTest {
 
     private static final Region FIRST = region(2, "", "m", 3);
     private static final Region SECOND = region(4, "m", "", 3);
+    private static final Store STORE =
+            Store.newBuilder().setId(1).setAddress("one").setVersion("8.5.0").build();
 
     @TempDir private Path directory;
 
@@ -112,25 +116,29 @@ class ClusterWiringTest {
         return answer.getHeader().hasError() || !answer.hasRegion() ? null : answer;
     }
 
+    private RequestHeader bootstrapWithOnePeer() {
+        RequestHeader header = header();
+        await(pd ->
+                pd.bootstrap(
+                        BootstrapRequest.newBuilder()
+                                .setHeader(header)
+                                .setStore(STORE)
+                                .setRegion(region(2, "", "", 1))
+                                .build()));
+        return header;
+    }
+
     /** Bootstraps the cluster with a store that has split its first region. */
     private RequestHeader bootstrap() {
         return bootstrap("");
     }
 
     private RequestHeader bootstrap(String reporter) {
-        RequestHeader header = header();
-        Store store = Store.newBuilder().setId(1).setAddress("one").setVersion("8.5.0").build();
-        await(pd ->
-                pd.bootstrap(
-                        BootstrapRequest.newBuilder()
-                                .setHeader(header)
-                                .setStore(store)
-                                .setRegion(region(2, "", "", 1))
-                                .build()));
+        RequestHeader header = bootstrapWithOnePeer();
         // Retry: heartbeats are processed asynchronously, and are dropped if the node briefly loses
         // leadership.
         await(pd -> {
-            pd.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
+            pd.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(STORE).build());
             report(pd, header.toBuilder().setCallerComponent(reporter).build());
             GetRegionResponse answer = at(pd, header, "z");
             return answer != null && answer.getRegion().equals(SECOND) ? answer : null;
@@ -166,6 +174,34 @@ class ClusterWiringTest {
         public void onCompleted() {
             // Expected when the node shuts down.
         }
+    }
+
+    @Test
+    void aClusterIsInitializedOnceItsFirstRegionIsReplicatedOrSplit() {
+        start(1);
+        bootstrapWithOnePeer();
+        assertFalse(isInitialized(), "one of three replicas");
+        setMaxReplicas(1);
+        assertTrue(isInitialized());
+        setMaxReplicas(3);
+        assertFalse(isInitialized());
+        bootstrap();
+        assertTrue(isInitialized(), "two regions");
+    }
+
+    private void setMaxReplicas(int count) {
+        api("POST", "config/replicate", "{\"max-replicas\":" + count + "}");
+    }
+
+    private boolean isInitialized() {
+        return api("GET", "cluster/status", "").replace(" ", "").contains("\"is_initialized\":true");
+    }
+
+    private String api(String method, String path, String body) {
+        String url = cluster.clientUrl("pd1") + "/pd/api/v1/" + path;
+        String outcome = TestHttp.plain().outcome(method, url, body);
+        assertTrue(outcome.startsWith("200"), outcome);
+        return outcome;
     }
 
     @Test

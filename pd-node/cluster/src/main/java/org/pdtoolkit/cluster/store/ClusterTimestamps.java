@@ -67,6 +67,11 @@ public final class ClusterTimestamps {
     public record MinResolved(
             long timestamp, Map<Long, Long> byStore, long persistIntervalMillis) {}
 
+    /** Returns whether the cluster has several regions, or its only region has all its replicas. */
+    public CompletableFuture<Boolean> initialized() {
+        return cluster.query(ClusterTimestamps::isInitialized);
+    }
+
     /** Returns the persisted min resolved TS of the cluster. */
     public CompletableFuture<Long> minResolved() {
         return cluster.query(this::persisted);
@@ -252,10 +257,6 @@ public final class ClusterTimestamps {
         return ClusterMetaRecords.timestamp(cluster.records(), path);
     }
 
-    /**
-     * Returns whether the cluster is initialized: it has several regions, or its only region has
-     * all its replicas.
-     */
     private static boolean isInitialized(Scheduling state) {
         Cluster cluster = state.cluster();
         if (cluster.regions().size() > 1) {

@@ -44,18 +44,22 @@ public final class ClusterEndpoints implements HttpEndpoints {
     private final Supplier<NodeInfo> node;
     private final IntSupplier maxReplicas;
     private final BooleanSupplier damaged;
+    private final Supplier<CompletionStage<Boolean>> initialized;
 
     /**
      * Creates the endpoints.
      *
      * @param maxReplicas returns {@code replication.max-replicas}
      * @param damaged returns whether this member has left the cluster because of damaged storage
+     * @param initialized returns whether a running cluster has replicated or split its first region
      */
     public ClusterEndpoints(
             PdCluster cluster,
             Supplier<NodeInfo> node,
             IntSupplier maxReplicas,
-            BooleanSupplier damaged) {
+            BooleanSupplier damaged,
+            Supplier<CompletionStage<Boolean>> initialized) {
+        this.initialized = initialized;
         this.damaged = damaged;
         this.cluster = cluster;
         this.node = node;
@@ -84,12 +88,14 @@ public final class ClusterEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> clusterStatus(HttpCall call, List<String> variables) {
-        return done(
-                HttpResponses.ok(
-                        new ClusterApi.ClusterStatus(
-                                time(cluster.bootstrapTimeNanos()),
-                                cluster.bootstrappedWithoutRegions(),
-                                "")));
+        String bootstrapTime = time(cluster.bootstrapTimeNanos());
+        // Only a cluster with many regions is still loading them when a request arrives.
+        CompletionStage<Boolean> replicated =
+                cluster.bootstrapped()
+                        ? initialized.get()
+                        : CompletableFuture.completedFuture(cluster.bootstrappedWithoutRegions());
+        return replicated.thenApply(value ->
+                HttpResponses.ok(new ClusterApi.ClusterStatus(bootstrapTime, value, "")));
     }
 
     private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {

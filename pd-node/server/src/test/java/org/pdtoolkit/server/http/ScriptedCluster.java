@@ -106,7 +106,12 @@ public final class ScriptedCluster implements AutoCloseable {
                                 member -> CompletableFuture.completedFuture(null)),
                         new ElectionEndpoints(node.placement),
                         new AllocatorEndpoints(node.placement),
-                        new ClusterEndpoints(node.placement, () -> info, () -> 3, () -> false)),
+                        new ClusterEndpoints(
+                                node.placement,
+                                () -> info,
+                                () -> 3,
+                                () -> false,
+                                () -> CompletableFuture.completedFuture(true))),
                 call -> CompletableFuture.completedFuture(HttpReply.empty(418)),
                 Optional.of(new PdApi(node.placement, new WriteDrain(), client, name, 0, timer)));
     }
