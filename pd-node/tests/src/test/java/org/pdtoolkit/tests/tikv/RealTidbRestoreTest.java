@@ -131,11 +131,27 @@ class RealTidbRestoreTest {
 
     private void assertHeldAndGuarded() {
         assertEquals("true", cluster.pdctl("gc-state hold --jq .held"));
-        assertRefused("br-old", Duration.ofHours(-1), "PD was restored");
-        assertRefused("gc_worker", Duration.ofHours(1), "current timestamp");
+        StatusRuntimeException future =
+                assertThrows(
+                        StatusRuntimeException.class, () -> register("gc_worker", hoursFromNow(1)));
+        assertTrue(future.getMessage().contains("current timestamp"), future.getMessage());
+
+        // Once TiDB has begun another round, PD refuses as usual, by returning a later minimum.
+        long old = hoursFromNow(-1);
+        try {
+            assertTrue(register("br-old", old) > old);
+        } catch (StatusRuntimeException refusal) {
+            assertTrue(refusal.getMessage().contains("PD was restored"), refusal.getMessage());
+        }
+        assertFalse(cluster.pdctl("service-gc-safepoint").contains("br-old"));
     }
 
-    private void assertRefused(String service, Duration fromNow, String reason) {
+    private static long hoursFromNow(int hours) {
+        return Timestamps.of(Instant.now().plus(Duration.ofHours(hours)).toEpochMilli(), 0);
+    }
+
+    /** Sets a service safe point, and returns the minimum. */
+    private long register(String service, long ts) {
         try (PdEndpoints members = new PdEndpoints(cluster.urls(), Optional.of(cluster.admin()))) {
             PDGrpc.PDBlockingStub pd =
                     PDGrpc.newBlockingStub(members.channel(members.awaitServingLeader()));
@@ -144,14 +160,9 @@ class RealTidbRestoreTest {
                             .setHeader(RequestHeader.newBuilder().setClusterId(members.clusterId()))
                             .setServiceId(ByteString.copyFromUtf8(service))
                             .setTTL(Long.MAX_VALUE)
-                            .setSafePoint(
-                                    Timestamps.of(Instant.now().plus(fromNow).toEpochMilli(), 0))
+                            .setSafePoint(ts)
                             .build();
-            StatusRuntimeException refusal =
-                    assertThrows(
-                            StatusRuntimeException.class,
-                            () -> pd.updateServiceGCSafePoint(request));
-            assertTrue(refusal.getMessage().contains(reason), refusal.getMessage());
+            return pd.updateServiceGCSafePoint(request).getMinSafePoint();
         }
     }
 
