@@ -85,8 +85,7 @@ class EtcdSnapshotTest {
             // The copy is complete, because etcd commits its database when it saves a snapshot.
             tools.stop();
             Path copy = Files.copy(data.resolve("member/snap/db"), tools.newPath("copy.db"));
-            List<String> restore = NodeProcess.command(List.of());
-            tools.start(node, tools.restore(restore, copy, "--skip-hash-check"));
+            tools.start(node, tools.restoreForNode(copy, "--skip-hash-check"));
             changeAndSave(tools, third);
         }
     }

@@ -77,9 +77,10 @@ final class SnapshotTools implements AutoCloseable {
     }
 
     /** Restores a snapshot with pd-node, and returns the data directory. */
-    Path restoreForNode(Path file) throws IOException, InterruptedException {
-        return restore(
-                NodeProcess.command(List.of()), file, "--id-margin=0", "--timestamp-margin=0");
+    Path restoreForNode(Path file, String... flags) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of("--id-margin=0", "--timestamp-margin=0"));
+        all.addAll(List.of(flags));
+        return restore(NodeProcess.command(List.of()), file, all.toArray(String[]::new));
     }
 
     /** Returns the release of a pd-server. */
@@ -100,7 +101,7 @@ final class SnapshotTools implements AutoCloseable {
         return restore(List.of(program("ETCDUTL")), converted);
     }
 
-    Path restore(List<String> program, Path file, String... flags)
+    private Path restore(List<String> program, Path file, String... flags)
             throws IOException, InterruptedException {
         Path data = newPath("data");
         List<String> command = new ArrayList<>(program);
