@@ -194,7 +194,9 @@ class ClusterWiringTest {
     }
 
     private boolean isInitialized() {
-        return api("GET", "cluster/status", "").replace(" ", "").contains("\"is_initialized\":true");
+        return api("GET", "cluster/status", "")
+                .replace(" ", "")
+                .contains("\"is_initialized\":true");
     }
 
     private String api(String method, String path, String body) {

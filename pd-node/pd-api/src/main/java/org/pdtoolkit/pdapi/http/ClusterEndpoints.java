@@ -94,8 +94,8 @@ public final class ClusterEndpoints implements HttpEndpoints {
                 cluster.bootstrapped()
                         ? initialized.get()
                         : CompletableFuture.completedFuture(cluster.bootstrappedWithoutRegions());
-        return replicated.thenApply(value ->
-                HttpResponses.ok(new ClusterApi.ClusterStatus(bootstrapTime, value, "")));
+        return replicated.thenApply(
+                value -> HttpResponses.ok(new ClusterApi.ClusterStatus(bootstrapTime, value, "")));
     }
 
     private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {
