@@ -165,6 +165,7 @@ public final class TestReport {
         return stackTrace
                 .strip()
                 .lines()
+                .filter(line -> !line.isBlank())
                 .limit(FAILURE_LINES_MAX)
                 .map(line -> "  " + line.substring(0, Math.min(line.length(), LINE_CHARS_MAX)))
                 .collect(Collectors.joining("\n"));
@@ -199,7 +200,9 @@ public final class TestReport {
         section(out, "Classes with the most CPU time:", topClasses(Suite::cpuSeconds));
         section(out, "Skipped:", skipped());
         section(out, "Left out:", leftOut);
-        section(out, "Failed:", failures());
+        section(out, "Failures:", failures());
+        // The names come last, because a CI service may show only the end of the output.
+        section(out, "Failed:", failures().stream().map(text -> text.split("\n")[0]).toList());
         return out
                 + String.format(
                         Locale.ROOT,

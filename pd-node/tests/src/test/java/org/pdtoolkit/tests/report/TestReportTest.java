@@ -34,6 +34,7 @@ class TestReportTest {
                 "3",
                 """
                 <testcase name='e'><failure>expected: &lt;1&gt;
+
                 at BTest.e</failure></testcase>
                 <testcase name='f'><error>boom</error></testcase>
                 """);
@@ -69,12 +70,16 @@ class TestReportTest {
                 Left out:
                   the guides
 
-                Failed:
+                Failures:
                   pd-node/kv BTest#e
                     expected: <1>
                     at BTest.e
                   pd-node/kv BTest#f
                     boom
+
+                Failed:
+                  pd-node/kv BTest#e
+                  pd-node/kv BTest#f
 
                 2 passed, 2 failed, 3 skipped
                 """,
