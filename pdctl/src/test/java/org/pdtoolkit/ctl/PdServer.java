@@ -199,12 +199,12 @@ public final class PdServer implements AutoCloseable {
         lastAuthorization = exchange.getRequestHeaders().getFirst("Authorization");
         String call = exchange.getRequestMethod() + " " + exchange.getRequestURI();
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        // pd-server ignores these parameters of pd-node.
+        Reply reply = next(call.replaceFirst("\\?hottest=\\d+$|(&also=\\d+)+$", ""));
         synchronized (requests) {
             requests.add((call + " " + body).strip());
             requests.notifyAll();
         }
-        // pd-server ignores these parameters of pd-node.
-        Reply reply = next(call.replaceFirst("\\?hottest=\\d+$|(&also=\\d+)+$", ""));
         try {
             reply.gate().await();
         } catch (InterruptedException e) {

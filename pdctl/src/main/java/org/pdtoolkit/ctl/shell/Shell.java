@@ -74,6 +74,7 @@ public final class Shell {
                 .option(LineReader.Option.COMPLETE_MATCHER_TYPO, false);
         this.reader = builder.build();
         Suspension.bind(reader);
+        reader.getWidgets().put(LineReader.CALLBACK_INIT, this::updatePrompt);
         cluster.onLateRefresh(this::showNewPrompt);
     }
 
@@ -166,7 +167,9 @@ public final class Shell {
         }
         try {
             reading = true;
-            return Suspension.readLine(reader, prompt(cluster.current()));
+            // Gives PD a moment to respond before updatePrompt builds the prompt.
+            cluster.current();
+            return Suspension.readLine(reader, "");
         } finally {
             reading = false;
             try {
@@ -252,15 +255,24 @@ public final class Shell {
         }
     }
 
+    /**
+     * Sets the prompt of a command line from the last refresh, and leaves a command's question as
+     * it is. It runs as a widget, under JLine's lock, so no older prompt can replace it.
+     */
+    private boolean updatePrompt() {
+        if (reading && reader instanceof LineReaderImpl live) {
+            live.setPrompt(prompt(cluster.last()));
+        }
+        return true;
+    }
+
     /** Redraws the prompt of the line that is being edited. */
     private void showNewPrompt() {
-        if (reader instanceof LineReaderImpl live) {
-            live.setPrompt(prompt(cluster.last()));
-            try {
-                live.callWidget(LineReader.REDISPLAY);
-            } catch (IllegalStateException e) {
-                // The line was already submitted. The next line gets a fresh prompt.
-            }
+        try {
+            reader.callWidget(LineReader.CALLBACK_INIT);
+            reader.callWidget(LineReader.REDISPLAY);
+        } catch (IllegalStateException e) {
+            // No line is being edited. The next one gets a fresh prompt.
         }
     }
 

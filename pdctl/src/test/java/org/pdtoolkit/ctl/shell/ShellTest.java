@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.shell;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,6 +22,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +65,9 @@ class ShellTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
+    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
     private Terminal terminal;
+    private volatile Runnable onTerminalUse = () -> {};
     private String pager = "";
     private Map<String, String> aliases = Map.of();
     private Duration budget = Duration.ofSeconds(PATIENCE_SECONDS);
@@ -108,7 +112,14 @@ class ShellTest {
     }
 
     private CompletableFuture<ExitCode> run(Session session, InputStream input) throws IOException {
-        terminal = new DumbTerminal("test", "ansi", input, screen, StandardCharsets.UTF_8);
+        terminal =
+                new DumbTerminal("test", "ansi", input, screen, StandardCharsets.UTF_8) {
+                    @Override
+                    public String getType() {
+                        onTerminalUse.run();
+                        return super.getType();
+                    }
+                };
         terminal.setSize(Size.of(80, 24));
         Attributes keys = terminal.getAttributes();
         keys.setControlChar(Attributes.ControlChar.VINTR, 3);
@@ -516,6 +527,64 @@ class ShellTest {
             keyboard.write(CTRL_D.getBytes(StandardCharsets.UTF_8));
             keyboard.flush();
             assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void anAnswerBetweenTheWaitAndTheFirstPromptIsShown() throws Exception {
+        CountDownLatch gate = new CountDownLatch(1);
+        budget = Duration.ZERO;
+        pd.on("GET /pd/api/v1/members", gate, 200, Bodies.members("pd2"));
+        // JLine asks for the terminal's type before it takes its prompt.
+        onTerminalUse =
+                () -> {
+                    if (gate.getCount() > 0 && !refreshes().isEmpty()) {
+                        answer(gate);
+                    }
+                };
+
+        type(pd.url(), CTRL_D);
+
+        assertTrue(screen().contains(" (pd2)> "), screen());
+    }
+
+    @Test
+    void aLateAnswerLeavesAQuestionAlone() throws Exception {
+        CountDownLatch gate = new CountDownLatch(1);
+        budget = Duration.ZERO;
+        pd.on("GET /pd/api/v1/members", gate, 200, Bodies.members("pd2"))
+                .on("GET /pd/api/v1/members", 200, Bodies.members("pd2"));
+        PipedInputStream input = new PipedInputStream(1 << 16);
+        try (OutputStream keyboard = new PipedOutputStream(input)) {
+            CompletableFuture<ExitCode> shell = run(session(pd.url()), input);
+            pd.awaitRequest("GET /pd/api/v1/members");
+            keyboard.write("member delete name pd3\n".getBytes(StandardCharsets.UTF_8));
+            keyboard.flush();
+            awaitScreen("Type pd3 to continue:");
+
+            answer(gate);
+
+            assertFalse(screen().replaceFirst("(?s).* to continue:", "").contains("pd2"), screen());
+            keyboard.write(("\n" + CTRL_D).getBytes(StandardCharsets.UTF_8));
+            keyboard.flush();
+            assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        }
+    }
+
+    /** Returns the running refreshes of this test's shell. */
+    private List<Thread> refreshes() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("pdctl-cluster-look"))
+                .filter(thread -> !earlierThreads.contains(thread))
+                .toList();
+    }
+
+    /** Lets PD respond to the refresh, and waits until the shell has handled the response. */
+    private void answer(CountDownLatch gate) {
+        List<Thread> waiting = refreshes();
+        gate.countDown();
+        for (Thread refresh : waiting) {
+            assertDoesNotThrow(() -> refresh.join());
         }
     }
 
