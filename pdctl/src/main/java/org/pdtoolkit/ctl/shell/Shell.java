@@ -182,9 +182,13 @@ public final class Shell {
 
     /** Turns off application cursor keys and bracketed paste. */
     private void resetTerminal() {
-        if (!terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
+        if (hasControlSequences()) {
             session.console().writeStyled("\033[?1l\033>\033[?2004l\n");
         }
+    }
+
+    private boolean hasControlSequences() {
+        return !terminal.getType().startsWith(Terminal.TYPE_DUMB);
     }
 
     /**
@@ -266,8 +270,11 @@ public final class Shell {
         return true;
     }
 
-    /** Redraws the prompt of the line that is being edited. */
+    /** Redraws the prompt of the line that is being edited, if the terminal can move its cursor. */
     private void showNewPrompt() {
+        if (!hasControlSequences()) {
+            return;
+        }
         try {
             reader.callWidget(LineReader.CALLBACK_INIT);
             reader.callWidget(LineReader.REDISPLAY);

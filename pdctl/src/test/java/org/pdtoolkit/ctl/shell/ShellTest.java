@@ -68,6 +68,7 @@ class ShellTest {
     private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
     private Terminal terminal;
     private volatile Runnable onTerminalUse = () -> {};
+    private String terminalType = "ansi";
     private String pager = "";
     private Map<String, String> aliases = Map.of();
     private Duration budget = Duration.ofSeconds(PATIENCE_SECONDS);
@@ -113,7 +114,7 @@ class ShellTest {
 
     private CompletableFuture<ExitCode> run(Session session, InputStream input) throws IOException {
         terminal =
-                new DumbTerminal("test", "ansi", input, screen, StandardCharsets.UTF_8) {
+                new DumbTerminal("test", terminalType, input, screen, StandardCharsets.UTF_8) {
                     @Override
                     public String getType() {
                         onTerminalUse.run();
@@ -566,6 +567,29 @@ class ShellTest {
 
             assertFalse(screen().replaceFirst("(?s).* to continue:", "").contains("pd2"), screen());
             keyboard.write(("\n" + CTRL_D).getBytes(StandardCharsets.UTF_8));
+            keyboard.flush();
+            assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void aDumbTerminalShowsALateAnswerOnlyInTheNextPrompt() throws Exception {
+        CountDownLatch gate = new CountDownLatch(1);
+        budget = Duration.ZERO;
+        terminalType = Terminal.TYPE_DUMB;
+        pd.on("GET /pd/api/v1/members", gate, 200, Bodies.members("pd2"));
+        PipedInputStream input = new PipedInputStream(1 << 16);
+        try (OutputStream keyboard = new PipedOutputStream(input)) {
+            CompletableFuture<ExitCode> shell = run(session(pd.url()), input);
+            awaitScreen(" (no response)> ");
+
+            answer(gate);
+
+            assertTrue(screen().endsWith(" (no response)> "), screen());
+            keyboard.write("\n".getBytes(StandardCharsets.UTF_8));
+            keyboard.flush();
+            awaitScreen(" (pd2)> ");
+            keyboard.write(CTRL_D.getBytes(StandardCharsets.UTF_8));
             keyboard.flush();
             assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
         }

@@ -284,8 +284,7 @@ class TerminalTest {
 
     @Test
     void aDumbTerminalKeepsTheShellToo() throws Exception {
-        run("dumb", List.of("respawn-pane", "-k"));
-        await("(pd2)>");
+        openDumbShell();
         type("half a li", "C-c");
         // Wait until pdctl has handled the signal. Otherwise the signal could cancel the next
         // command.
@@ -301,8 +300,7 @@ class TerminalTest {
 
     @Test
     void aLineThatOvertakesCtrlCOnADumbTerminalStaysWhole() throws Exception {
-        run("dumb", List.of("respawn-pane", "-k"));
-        await("(pd2)>");
+        openDumbShell();
 
         signal("STOP");
         type("half a li", "C-c");
@@ -312,6 +310,12 @@ class TerminalTest {
         signal("CONT");
 
         await("system:");
+    }
+
+    private void openDumbShell() throws Exception {
+        run("dumb", List.of("respawn-pane", "-k"));
+        // This prompt names the leader only if PD has responded in time.
+        await(")>");
     }
 
     private void signal(String name) throws IOException, InterruptedException {
