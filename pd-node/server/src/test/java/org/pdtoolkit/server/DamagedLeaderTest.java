@@ -141,7 +141,11 @@ class DamagedLeaderTest {
             // blocks in memory, and write them over the damage.
             RangeResponse intact = kv.range(damaged.toBuilder().setSerializable(false).build());
             assertEquals(DAMAGED_KEYS, intact.getCount());
-            Await.until("a read of the damage", () -> failsAfterDamage(kv, state, damaged, intact));
+            shrinkCache(kv);
+            for (int i = 0; i < DAMAGED_KEYS; i++) {
+                flipAll(state, "<value " + i + ">");
+            }
+            assertThrows(StatusRuntimeException.class, () -> kv.range(damaged));
             assertEquals(
                     Status.Code.UNAVAILABLE,
                     assertThrows(
@@ -162,23 +166,17 @@ class DamagedLeaderTest {
         assertFalse(snapshot.contains("use another member"), "the snapshot is refused");
     }
 
-    /** Damages the values on disk, and reads them. A read from memory must return them intact. */
-    private static boolean failsAfterDamage(
-            KVGrpc.KVBlockingStub kv, Path state, RangeRequest damaged, RangeResponse intact)
-            throws IOException {
-        int flipped = 0;
-        for (int i = 0; i < DAMAGED_KEYS; i++) {
-            flipped += flipAll(state, "<value " + i + ">");
-        }
-        // H2's cache still serves an evicted page through a weak reference, until a collection.
+    /**
+     * Makes h2's cache hold no more than its size. The cache keeps an evicted page through a weak
+     * reference until a collection. A read takes such a page back without evicting another, so only
+     * a read that reaches the disk restores the size.
+     */
+    private static void shrinkCache(KVGrpc.KVBlockingStub kv) {
+        RangeRequest others =
+                RangeRequest.newBuilder().setKey(key(DAMAGED_KEYS)).setRangeEnd(key(KEYS)).build();
         System.gc();
-        try {
-            assertEquals(intact.getKvsList(), kv.range(damaged).getKvsList());
-        } catch (StatusRuntimeException expected) {
-            return true;
-        }
-        System.out.println("read from memory, after " + flipped + " copies on disk were damaged");
-        return false;
+        assertEquals(KEYS - DAMAGED_KEYS, kv.range(others).getKvsCount());
+        System.gc();
     }
 
     private static void awaitGrpc(String url, boolean accepted) {
@@ -209,16 +207,13 @@ class DamagedLeaderTest {
                 .getLeader();
     }
 
-    /** Damages each copy of a value in the file, and returns their number. */
-    private static int flipAll(Path file, String mark) throws IOException {
+    /** Damages each copy of a value in the file. */
+    private static void flipAll(Path file, String mark) throws IOException {
         String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-        int copies = 0;
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             for (int at = content.indexOf(mark); at >= 0; at = content.indexOf(mark, at + 1)) {
                 channel.write(ByteBuffer.wrap(new byte[] {'='}), at);
-                copies++;
             }
         }
-        return copies;
     }
 }
