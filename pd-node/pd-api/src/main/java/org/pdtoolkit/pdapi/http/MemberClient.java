@@ -17,7 +17,8 @@ import org.pdtoolkit.net.member.MemberDialer;
 /** Sends HTTP requests to other members. Thread-safe and non-blocking. */
 public final class MemberClient implements AutoCloseable {
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(10);
+    // A request waits for the warm-up and then for a ping, and pdctl gives up after 10 s.
+    private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final MemberConnections pings;
