@@ -277,6 +277,8 @@ class ContextTest {
 
         write("pdd = 1\n");
         assertTrue(run("", "cluster").err().contains("unknown key 'pdd' in " + home));
+        write("[contexts]\npd = \"http://127.0.0.1:1\"\n");
+        assertTrue(run("", "context list").err().contains("unknown key 'contexts.pd' in " + home));
         write("confirm = \"allways\"\n");
         assertTrue(run("", "cluster").err().contains("invalid confirm 'allways' in " + home));
         write("pd = \n");

@@ -85,6 +85,7 @@ public final class ConfigFile {
             boolean top = CONTEXT_KEYS.contains(key) || key.equals("context");
             boolean inContext =
                     key.startsWith(CONTEXTS)
+                            && key.lastIndexOf('.') >= CONTEXTS.length()
                             && CONTEXT_KEYS.contains(key.substring(key.lastIndexOf('.') + 1));
             if (!top && !inContext && !key.startsWith(ALIASES)) {
                 throw CtlException.usage(

@@ -46,13 +46,18 @@ public final class SystemTerminal {
         return terminal;
     }
 
+    /** Returns whether a terminal lacks control sequences. */
+    public static boolean isDumb(Terminal terminal) {
+        return terminal.getType().startsWith(Terminal.TYPE_DUMB);
+    }
+
     /**
      * Returns a view of the terminal that has the console's size if it reports none itself, as a
      * serial console does. JLine would fit the prompt into 0 columns. Setting the size instead
      * would change it for other programs too.
      */
     public static Terminal withSize(Terminal terminal, Console console) {
-        if (terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
+        if (isDumb(terminal)) {
             return terminal;
         }
         InvocationHandler handler =

@@ -77,14 +77,11 @@ final class ClusterCache {
         return current;
     }
 
-    /**
-     * Returns the cached member list, refreshing it first if it has expired. Returns the stale
-     * entry if PD does not respond within the wait limit.
-     */
-    synchronized Snapshot current() {
+    /** Refreshes the state if it has expired, and waits for that up to the wait limit. */
+    synchronized void awaitRefresh() {
         long end = System.nanoTime() + budget.toNanos();
         if (looked && System.nanoTime() - lookedAtNanos < FRESH_NANOS) {
-            return current;
+            return;
         }
         prefetch();
         try {
@@ -97,7 +94,6 @@ final class ClusterCache {
             Thread.currentThread().interrupt();
         }
         leftWithoutAnswer |= asking;
-        return current;
     }
 
     /** Expires the cached state, because a command may have changed the cluster. */

@@ -40,6 +40,7 @@ public final class Shell {
     private Reconnector reconnector;
     private final LineReader reader;
     private volatile boolean reading;
+    private volatile String newestPrompt = "";
 
     Shell(Session session, Terminal terminal, ClusterCache cluster, Path history) {
         this.session = session;
@@ -167,9 +168,9 @@ public final class Shell {
         }
         try {
             reading = true;
-            // Gives PD a moment to respond before updatePrompt builds the prompt.
-            cluster.current();
-            return Suspension.readLine(reader, "");
+            cluster.awaitRefresh();
+            buildPrompt();
+            return Suspension.readLine(reader, newestPrompt);
         } finally {
             reading = false;
             try {
@@ -182,13 +183,9 @@ public final class Shell {
 
     /** Turns off application cursor keys and bracketed paste. */
     private void resetTerminal() {
-        if (hasControlSequences()) {
+        if (!SystemTerminal.isDumb(terminal)) {
             session.console().writeStyled("\033[?1l\033>\033[?2004l\n");
         }
-    }
-
-    private boolean hasControlSequences() {
-        return !terminal.getType().startsWith(Terminal.TYPE_DUMB);
     }
 
     /**
@@ -260,21 +257,30 @@ public final class Shell {
     }
 
     /**
-     * Sets the prompt of a command line from the last refresh, and leaves a command's question as
-     * it is. It runs as a widget, under JLine's lock, so no older prompt can replace it.
+     * Builds the prompt from the last refresh. This reads files and may resolve host names, so it
+     * must not hold JLine's lock, which would stop the typing.
+     */
+    private synchronized void buildPrompt() {
+        newestPrompt = prompt(cluster.last());
+    }
+
+    /**
+     * Gives a command line the newest prompt, and leaves a command's question as it is. It runs as
+     * a widget, under JLine's lock, so no older prompt can replace it.
      */
     private boolean updatePrompt() {
         if (reading && reader instanceof LineReaderImpl live) {
-            live.setPrompt(prompt(cluster.last()));
+            live.setPrompt(newestPrompt);
         }
         return true;
     }
 
     /** Redraws the prompt of the line that is being edited, if the terminal can move its cursor. */
     private void showNewPrompt() {
-        if (!hasControlSequences()) {
+        if (SystemTerminal.isDumb(terminal)) {
             return;
         }
+        buildPrompt();
         try {
             reader.callWidget(LineReader.CALLBACK_INIT);
             reader.callWidget(LineReader.REDISPLAY);
@@ -286,7 +292,8 @@ public final class Shell {
     /** Returns completion candidates from the cluster, or none if PD does not respond quickly. */
     private List<String> names(CompletionSource live) {
         if (live == CompletionSource.MEMBERS) {
-            Members members = cluster.current().members();
+            cluster.awaitRefresh();
+            Members members = cluster.last().members();
             return members == null ? List.of() : members.names();
         }
         Connection quick = cluster.connection().withTimeout(NAMES_TIMEOUT);

@@ -1,14 +1,11 @@
 package org.pdtoolkit.ctl.shell;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -19,22 +16,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jline.terminal.Attributes;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
-import org.jline.terminal.impl.DumbTerminal;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,104 +32,13 @@ import org.pdtoolkit.ctl.Bodies;
 import org.pdtoolkit.ctl.PdServer;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Session;
-import org.pdtoolkit.ctl.cli.Settings;
-import org.pdtoolkit.ctl.client.Connection;
-import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.command.CommandRunner;
 import org.pdtoolkit.ctl.command.Completion;
-import org.pdtoolkit.ctl.render.Console;
 
 /** Tests the shell by sending keys to a virtual terminal. */
-@Timeout(600)
-class ShellTest {
-    /** A generous timeout for busy machines. No test here measures time. */
-    private static final long PATIENCE_SECONDS = 120;
-
-    private static final String CTRL_C = "\u0003";
-    private static final String CTRL_D = "\u0004";
+class ShellTest extends ShellFixture {
     private static final String PASTE = "\u001b[200~";
     private static final String PASTE_END = "\u001b[201~";
-
-    private final PdServer pd = PdServer.abbreviated();
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
-    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
-    private Terminal terminal;
-    private volatile Runnable onTerminalUse = () -> {};
-    private String terminalType = "ansi";
-    private String pager = "";
-    private Map<String, String> aliases = Map.of();
-    private Duration budget = Duration.ofSeconds(PATIENCE_SECONDS);
-
-    @TempDir Path home;
-
-    @AfterEach
-    void stop() {
-        pd.close();
-    }
-
-    private Console console() {
-        Console.Tty tty = new Console.Tty(true, true, true, 80);
-        Map<String, String> env =
-                pager.isEmpty()
-                        ? Map.of("HOME", "" + home, "XDG_STATE_HOME", "" + home, "TERM", "dumb")
-                        : Map.of("XDG_STATE_HOME", home.toString(), "PAGER", pager);
-        return new Console(InputStream.nullInputStream(), out, err, env, tty);
-    }
-
-    private Session session(String pdUrl) {
-        Connection connection =
-                new Connection(
-                        Endpoint.parseList(pdUrl),
-                        "",
-                        "",
-                        "",
-                        Duration.ofSeconds(2 * PATIENCE_SECONDS));
-        Session session = new Session(new CommandRunner(), console(), Settings.of(connection));
-        session.setAliases(aliases);
-        return session;
-    }
-
-    /** Types the keys and waits for the shell to exit. */
-    private ExitCode type(String pdUrl, String keys) throws Exception {
-        PipedInputStream input = new PipedInputStream(1 << 16);
-        try (OutputStream keyboard = new PipedOutputStream(input)) {
-            keyboard.write(keys.getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-            return run(session(pdUrl), input).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        }
-    }
-
-    private CompletableFuture<ExitCode> run(Session session, InputStream input) throws IOException {
-        terminal =
-                new DumbTerminal("test", terminalType, input, screen, StandardCharsets.UTF_8) {
-                    @Override
-                    public String getType() {
-                        onTerminalUse.run();
-                        return super.getType();
-                    }
-                };
-        terminal.setSize(Size.of(80, 24));
-        Attributes keys = terminal.getAttributes();
-        keys.setControlChar(Attributes.ControlChar.VINTR, 3);
-        keys.setControlChar(Attributes.ControlChar.VEOF, 4);
-        keys.setLocalFlag(Attributes.LocalFlag.ISIG, true);
-        terminal.setAttributes(keys);
-        Path history = HistoryFile.prepare(session.console());
-        ClusterCache cluster = new ClusterCache(session.settings().connection(), budget);
-        Shell shell = new Shell(session, terminal, cluster, history);
-        return CompletableFuture.supplyAsync(shell::loop);
-    }
-
-    private String out() {
-        return out.toString(StandardCharsets.UTF_8);
-    }
-
-    private String screen() {
-        return screen.toString(StandardCharsets.UTF_8);
-    }
 
     @Test
     void runsLinesUntilCtrlDAndShowsClusterAndLeader() throws Exception {
@@ -496,129 +395,6 @@ class ShellTest {
             assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
         }
         assertTrue(out().startsWith("every 1h: cluster\n\n"), out());
-    }
-
-    @Test
-    void aSilentPdDoesNotHoldUpThePrompt() throws Exception {
-        pd.stall("GET /pd/api/v1/members");
-        budget = ClusterCache.BUDGET;
-
-        // If the prompt waited for the full request timeout, the shell would not exit in time and
-        // this call would fail.
-        type(pd.url(), "tso 1\n" + CTRL_D);
-
-        assertTrue(screen().contains(" (no response)> "), screen());
-    }
-
-    @Test
-    void aLateAnswerReplacesThePromptOfTheWaitingLine() throws Exception {
-        CountDownLatch gate = new CountDownLatch(1);
-        budget = ClusterCache.BUDGET;
-        pd.on("GET /pd/api/v1/members", gate, 200, Bodies.members("pd2"));
-        PipedInputStream input = new PipedInputStream(1 << 16);
-        try (OutputStream keyboard = new PipedOutputStream(input)) {
-            CompletableFuture<ExitCode> shell = run(session(pd.url()), input);
-            awaitScreen(" (no response)> ");
-
-            gate.countDown();
-
-            // Wait only for the leader's name, because JLine redraws just the changed part of the
-            // prompt.
-            awaitScreen("pd2");
-            keyboard.write(CTRL_D.getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-            assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
-        }
-    }
-
-    @Test
-    void anAnswerBetweenTheWaitAndTheFirstPromptIsShown() throws Exception {
-        CountDownLatch gate = new CountDownLatch(1);
-        budget = Duration.ZERO;
-        pd.on("GET /pd/api/v1/members", gate, 200, Bodies.members("pd2"));
-        // JLine asks for the terminal's type before it takes its prompt.
-        onTerminalUse =
-                () -> {
-                    if (gate.getCount() > 0 && !refreshes().isEmpty()) {
-                        answer(gate);
-                    }
-                };
-
-        type(pd.url(), CTRL_D);
-
-        assertTrue(screen().contains(" (pd2)> "), screen());
-    }
-
-    @Test
-    void aLateAnswerLeavesAQuestionAlone() throws Exception {
-        CountDownLatch gate = new CountDownLatch(1);
-        budget = Duration.ZERO;
-        pd.on("GET /pd/api/v1/members", gate, 200, Bodies.members("pd2"))
-                .on("GET /pd/api/v1/members", 200, Bodies.members("pd2"));
-        PipedInputStream input = new PipedInputStream(1 << 16);
-        try (OutputStream keyboard = new PipedOutputStream(input)) {
-            CompletableFuture<ExitCode> shell = run(session(pd.url()), input);
-            pd.awaitRequest("GET /pd/api/v1/members");
-            keyboard.write("member delete name pd3\n".getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-            awaitScreen("Type pd3 to continue:");
-
-            answer(gate);
-
-            assertFalse(screen().replaceFirst("(?s).* to continue:", "").contains("pd2"), screen());
-            keyboard.write(("\n" + CTRL_D).getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-            assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
-        }
-    }
-
-    @Test
-    void aDumbTerminalShowsALateAnswerOnlyInTheNextPrompt() throws Exception {
-        CountDownLatch gate = new CountDownLatch(1);
-        budget = Duration.ZERO;
-        terminalType = Terminal.TYPE_DUMB;
-        pd.on("GET /pd/api/v1/members", gate, 200, Bodies.members("pd2"));
-        PipedInputStream input = new PipedInputStream(1 << 16);
-        try (OutputStream keyboard = new PipedOutputStream(input)) {
-            CompletableFuture<ExitCode> shell = run(session(pd.url()), input);
-            awaitScreen(" (no response)> ");
-
-            answer(gate);
-
-            assertTrue(screen().endsWith(" (no response)> "), screen());
-            keyboard.write("\n".getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-            awaitScreen(" (pd2)> ");
-            keyboard.write(CTRL_D.getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-            assertEquals(ExitCode.OK, shell.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
-        }
-    }
-
-    /** Returns the running refreshes of this test's shell. */
-    private List<Thread> refreshes() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("pdctl-cluster-look"))
-                .filter(thread -> !earlierThreads.contains(thread))
-                .toList();
-    }
-
-    /** Lets PD respond to the refresh, and waits until the shell has handled the response. */
-    private void answer(CountDownLatch gate) {
-        List<Thread> waiting = refreshes();
-        gate.countDown();
-        for (Thread refresh : waiting) {
-            assertDoesNotThrow(() -> refresh.join());
-        }
-    }
-
-    /** Waits for text to appear on the screen. Polls, because there is no change notification. */
-    private void awaitScreen(String text) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!screen().contains(text)) {
-            assertTrue(System.nanoTime() - end < 0, screen());
-            Thread.onSpinWait();
-        }
     }
 
     @Test
