@@ -82,10 +82,10 @@ run_release_part() {
             local status=0
             selection=(-Dtest.groups=long '-Dtest.excluded.groups=search,real,timing' -Dtest.timeout=2h)
             run_part "$1" || status=1
-            if [[ $1 == guides ]]; then
+            if [[ $1 == guides || $1 == process ]]; then
                 # These compare times, so no other test may run beside them.
-                selection=(-Dtest.groups=timing -Dtest.excluded.groups=nothing -Dtest.required=false)
-                run_part guides-timing guides || status=1
+                selection=(-Dtest.groups=timing -Dtest.excluded.groups=nothing -Dtest.required=false -Dtest.process.forks=1)
+                run_part "$1-timing" "$1" || status=1
             fi
             return "$status"
             ;;

@@ -61,7 +61,7 @@ class TestLevelsTest {
                             && (!file.contains("/tests/tikv/") || tags.contains("real"));
             case "search" -> tags.contains("long") && !file.matches(".*/(guides|tikv|golden)/.*");
             case "real" -> tags.contains("long") && file.matches("(pd-node/tests|pdctl)/.*");
-            case "timing" -> tags.contains("long") && file.contains("/guides/");
+            case "timing" -> tags.contains("long") && file.matches(".*/tests/(guides|process)/.*");
             default -> tag.equals("slow");
         };
     }

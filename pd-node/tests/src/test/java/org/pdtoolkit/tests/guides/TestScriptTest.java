@@ -132,16 +132,17 @@ class TestScriptTest {
         inPart("real", "[[ $TIKV_SERVER == new ]] || outcome='<skipped>set TIKV_SERVER</skipped>'");
         inPart("fuzz", "kill -TERM ${TEST_RUN_PART%:*}");
         assertEquals(
-                "build simulation integration process recorded guides guides-timing real fuzz",
+                "build simulation integration process process-timing recorded guides guides-timing"
+                        + " real fuzz",
                 run(RELEASE, 130, "FAILED: interrupted"));
 
         shell.run("rm in-fuzz");
         assertEquals(
-                "build process fuzz search-7 search-7-process",
+                "build process process-timing fuzz search-7 search-7-process",
                 run(RELEASE, 1, "FAILED: process;"));
 
         shell.run("rm in-process");
-        assertEquals("build process", run(RELEASE, 0, "INCOMPLETE"));
+        assertEquals("build process process-timing", run(RELEASE, 0, "INCOMPLETE"));
         assertTrue(output.contains("Not checked:\n  pdctl ATest: set TIKV_SERVER"), output);
         assertEquals("build real", run("TIKV_SERVER=new " + RELEASE, 0, "PASSED"));
 

@@ -95,8 +95,12 @@ class MemberStatesProcessTest {
         systemd.values().forEach(NotifyListener::close);
     }
 
-    /** Starting and catching up cannot be held, so a restart passes through them. */
+    /**
+     * Starting and catching up cannot be held, so a restart passes through them. An HTTP request
+     * waits for that start, which takes CPU time, so the comparison needs an idle machine.
+     */
     @TestFactory
+    @Tag("timing")
     Stream<DynamicTest> clientsLoseNoMoreThanWithAKilledLeader() {
         NodeProcess first = leader();
         moveAllocatorTo(first);
