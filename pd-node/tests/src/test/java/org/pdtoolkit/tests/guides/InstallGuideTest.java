@@ -241,7 +241,10 @@ class InstallGuideTest {
         Shell shell = new Shell(directory, List.of());
         shell.run("git clone --quiet 'file://" + GuideHost.ROOT + "' 'a clone'");
 
-        shell.run("cd 'a clone'\n" + commands(CLONE) + commands(BUILD));
+        // Several of these commands build the project, and the shell's timeout is for one build.
+        for (String command : (commands(CLONE) + commands(BUILD)).lines().toList()) {
+            shell.run("cd 'a clone'\n" + command);
+        }
         shell.run("tar -xzf 'a clone'/pd-node/dist/target/pd-toolkit-*.tar.gz");
         String depends = shell.run("dpkg-deb --field 'a clone'/pd-node/dist/target/*.deb Depends");
         shell.run("mv 'a clone'/pd-node/dist/target/*.deb runtime.deb; rm -rf 'a clone'");
