@@ -256,6 +256,14 @@ def play_etcd(job, shared):
                 case = dict(case, ready={"ms": PATIENCE * ready["ms"]})
             return super().do_start(case)
 
+        def do_finish(self, case):
+            command = self.bg[case["bg"]].p.args
+            actual = super().do_finish(case)
+            # make-mirror prints its count of copied changes every 30 s. The recording ended sooner.
+            if "make-mirror" in command:
+                actual["stdout"] = re.sub(r"(?m)^\d+\n", "", actual["stdout"])
+            return actual
+
         def do_boot(self, case):
             if case["expect"]["ended"]:
                 return super().do_boot(dict(case, within=START_TIMEOUT))
